@@ -36,6 +36,7 @@ module io.dynamo.core {
             io.dynamo.transport.grpc;
     exports io.dynamo.internal.runtime to
             io.dynamo.dashboard,
+            io.dynamo.json,
             io.dynamo.testkit,
             io.dynamo.transport.grpc;
     exports io.dynamo.internal.store to

@@ -10,6 +10,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
 import io.dynamo.internal.operation.AcceptedCall;
 import io.dynamo.internal.operation.BatchWindow;
+import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.StoreHandle;
@@ -25,20 +26,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one asynchronous operation for each of many keys, as fast as the cluster accepts them. {@link BulkCall} supplies
- * the tasks, and calls {@link #advance} until the call ends.
+ * Runs one asynchronous operation for each of many keys, as fast as the cluster accepts them. {@link BulkCall} or
+ * {@link PatientLoad} supplies the tasks, and calls {@link #advance} until the call ends.
  *
  * <p><b>Window.</b> Starting all operations at once would overload the cluster, and no fixed limit suits every cluster
  * and value size. As in TCP's congestion control, the number of single operations in flight is limited by a window that
@@ -48,21 +49,20 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Attempts.</b> A key is first offered to a batch, and becomes a single operation unless the batch succeeds. An
  * attempt that is rejected as overloaded is repeated for as long as the call lasts. One that gets no quorum or no
  * response is retried once, under the same write id if its outcome is unknown, so that it is applied only once. Any
- * other {@link DynamoException} is final for its key. Retries start before new entries.
+ * other {@link DynamoException} is final for its key. Retries start before new entries. A <em>patient</em> call
+ * repeats every transient failure until it stalls, and its tasks keep their write ids themselves.
  *
  * <p><b>Order.</b> A key is <em>open</em> from its first attempt until its final result. The source pauses at a second
  * entry for an open key, so a retry of the earlier entry cannot overtake the later one.
  *
  * <p><b>Stalls.</b> The call has no deadline, because its source may have any length. Instead it is <em>stalled</em>
- * when an operation fails and no key has succeeded for three timeouts. No more operations start, and the call ends
+ * when an operation fails and no key has succeeded for three timeouts, or for its patience. No more operations start, and the call ends
  * unless one of those in flight succeeds.
  *
  * <p><b>Threads.</b> One thread at a time advances the call, and any thread may stop it. The source and the codec run
  * outside the lock. An operation that ends only adds its result to a queue and wakes the advancing thread.
- *
- * @param <R> the result of an operation
  */
-final class Bulk<R> {
+public final class Bulk {
     private static final int WINDOW_INITIAL = 32;
     // Leaves half of the permits for asynchronous writes to the application's other calls.
     private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
@@ -79,19 +79,20 @@ final class Bulk<R> {
     final long stallNanos;
     final AcceptedCall call;
 
-    private final StoreHandle<?> store;
+    private final Environment environment;
+    private final String name;
+    private final Limits limits;
     private final Verb verb;
     private final Option[] options;
     private final long timeoutNanos;
-    private final Iterator<Task<R>> source;
-    private final BiConsumer<String, R> resultConsumer;
+    private final Iterator<Task> source;
     /** Starts the batch that is collecting keys, because no more can join it for now. */
     private final Runnable flush;
 
     /** The keys that are in flight or wait for another attempt. */
     private final Set<String> openKeys = new LinkedHashSet<>();
 
-    private final Queue<Retry<R>> retries = new ArrayDeque<>();
+    private final Queue<Retry> retries = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
     private final BatchWindow batchWindow;
     private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
@@ -101,7 +102,7 @@ final class Bulk<R> {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile CompletableFuture<Void> wakeUp = new CompletableFuture<>();
     /** The entry that was read from the source but has not started, for example because its key is still open. */
-    private @Nullable Attempt<R> heldEntry;
+    private @Nullable Attempt heldEntry;
     /** The latest failure, while the call {@linkplain #isStalled is stalled}. */
     private @Nullable DynamoException stallFailure;
     /** The exception that ends the whole call, such as one from the source or the codec. */
@@ -109,6 +110,9 @@ final class Bulk<R> {
 
     private double window;
     private int keysInBatches;
+    private long openBytes;
+    /** Whether an operation has failed since the last success. */
+    private boolean isFailing;
     private boolean isSourceExhausted;
     private volatile boolean isStopped;
     private long attempted;
@@ -126,15 +130,34 @@ final class Bulk<R> {
      * @param single starts the operation of the key
      * @param joinBatch offers the key to a {@link BatchReader} or a {@link io.dynamo.internal.update.BatchWriter}
      *     instead, and returns empty if no batch accepts it
-     * @param valueBytes the size of the value in a batch
+     * @param valueBytes the size of the value
      */
-    record Task<R>(
+    public record Task(
             String key,
-            Function<Option[], CompletionStage<R>> single,
+            Function<Option[], CompletionStage<?>> single,
             Supplier<Optional<CompletableFuture<Boolean>>> joinBatch,
             int valueBytes) {
-        static <R> Task<R> unbatched(String key, Function<Option[], CompletionStage<R>> single) {
-            return new Task<>(key, single, Optional::empty, /* valueBytes= */ 0);
+        static Task unbatched(String key, Function<Option[], CompletionStage<?>> single) {
+            return new Task(key, single, Optional::empty, /* valueBytes= */ 0);
+        }
+    }
+
+    /**
+     * The bounds of a call.
+     *
+     * @param timeoutNanos the timeout of one operation
+     * @param patienceNanos how long a patient call retries without a success; empty if a key is retried only once
+     * @param keysMax the most keys that may be open
+     * @param bytesMax no key is opened while the open ones have values of this size
+     */
+    record Limits(long timeoutNanos, OptionalLong patienceNanos, int keysMax, long bytesMax) {
+        static Limits of(StoreHandle<?> store, Verb verb, Option... options) {
+            long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
+            return new Limits(timeoutNanos, OptionalLong.empty(), Integer.MAX_VALUE, Long.MAX_VALUE);
+        }
+
+        boolean isPatient() {
+            return patienceNanos.isPresent();
         }
     }
 
@@ -143,25 +166,25 @@ final class Bulk<R> {
         FIRST,
         /** The first single operation, after a batch has left the key untouched. */
         AFTER_BATCH,
-        /** A repetition after overload, which does not use up the key's one retry. */
-        AFTER_OVERLOAD,
+        /** A repetition after overload or in a patient call, which does not use up the key's one retry. */
+        REPEATED,
         /** The retry after too few replicas or no node has responded. */
         LAST
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Attempt<R>(Task<R> task, Option[] options, Stage stage) {
+    private record Attempt(Task task, Option[] options, Stage stage) {
         String key() {
             return task.key();
         }
 
-        Attempt<R> atStage(Stage next) {
-            return new Attempt<>(task, options, next);
+        Attempt atStage(Stage next) {
+            return new Attempt(task, options, next);
         }
     }
 
     /** An attempt that waits to start, and the failure to report if the call ends first. */
-    private record Retry<R>(Attempt<R> attempt, DynamoException failure) {}
+    private record Retry(Attempt attempt, DynamoException failure) {}
 
     /** Counts the entries that were attempted. {@code stopped} is the reason for an early end, and null otherwise. */
     record Report(
@@ -174,22 +197,22 @@ final class Bulk<R> {
         }
     }
 
-    Bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task<R>> source, BiConsumer<String, R> succeeded, Runnable flush) {
-        this.store = store;
-        this.runtime = store.environment().runtime;
+    Bulk(Environment environment, String store, Verb verb, Limits limits, Option[] options, Iterator<Task> source, Runnable flush) {
+        this.environment = environment;
+        this.runtime = environment.runtime;
+        this.name = verb + " " + store;
         this.verb = verb;
+        this.limits = limits;
         // Reads start at full speed: one that times out is simply retried, whereas a write gets an unknown outcome.
-        this.window = verb == Verb.GET_ALL ? WINDOW_MAX : WINDOW_INITIAL;
+        this.window = verb == Verb.GET_ALL || limits.isPatient() ? windowMax() : WINDOW_INITIAL;
         this.options = options.clone();
-        long givenNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
-        this.timeoutNanos = Math.min(givenNanos, Long.MAX_VALUE / STALL_TIMEOUTS);
-        this.stallNanos = timeoutNanos * STALL_TIMEOUTS;
+        this.timeoutNanos = Math.min(limits.timeoutNanos(), Long.MAX_VALUE / STALL_TIMEOUTS);
+        this.stallNanos = limits.patienceNanos().orElse(timeoutNanos * STALL_TIMEOUTS);
         this.source = source;
-        this.resultConsumer = succeeded;
         this.flush = flush;
-        this.batchWindow = verb == Verb.GET_ALL ? store.environment().readBatches : store.environment().writeBatches;
+        this.batchWindow = verb == Verb.GET_ALL ? environment.readBatches : environment.writeBatches;
         this.progressNanos = runtime.nanoTime();
-        this.call = store.environment().accept(verb + " " + store.name(), /* isNested= */ false, /* retried= */ null);
+        this.call = environment.accept(name, /* isNested= */ false, /* retried= */ null);
     }
 
     /**
@@ -224,7 +247,7 @@ final class Bulk<R> {
             return report(/* stopped= */ null);
         }
         return stop(
-                store.environment().isClosing()
+                environment.isClosing()
                         ? "the node or client is closed"
                         : "no key succeeded for " + STALL_TIMEOUTS + " timeouts",
                 stallFailure);
@@ -262,7 +285,7 @@ final class Bulk<R> {
         processResults();
         isStopped = true;
         return report(
-                new UnavailableException(verb + " " + store.name() + ": " + reason, Outcome.NOT_APPLIED, null, cause));
+                new UnavailableException(name + ": " + reason, Outcome.NOT_APPLIED, null, cause));
     }
 
     private Report report(@Nullable UnavailableException stopped) {
@@ -271,7 +294,7 @@ final class Bulk<R> {
         openKeys.forEach(key -> all.put(
                 key,
                 new UnavailableException(
-                        verb + " " + store.name() + "/" + key + ": still in flight when the call ended",
+                        name + "/" + key + ": still in flight when the call ended",
                         outcome,
                         null,
                         null)));
@@ -299,6 +322,10 @@ final class Bulk<R> {
         return Optional.empty();
     }
 
+    private int windowMax() {
+        return limits.isPatient() ? limits.keysMax() : WINDOW_MAX;
+    }
+
     private int inFlight() {
         return openKeys.size() - retries.size();
     }
@@ -308,14 +335,14 @@ final class Bulk<R> {
     }
 
     private synchronized boolean mayBegin() {
-        boolean isFailing = fatalFailure != null;
+        boolean isEnding = fatalFailure != null;
         // After a fatal failure, only entries that a batch has handed back unwritten may still start.
         boolean mustStillWrite =
                 !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
         boolean hasSingleRoom = inFlight() - keysInBatches < (int) window;
-        // A new entry may join a batch, whereas a retry never does.
-        boolean hasBatchRoom = !retries.isEmpty() || batchWindow.hasRoom(keysInBatches, (int) window);
-        return !isStopped && (!isFailing || mustStillWrite) && !isStalled() && hasSingleRoom && hasBatchRoom;
+        // A new entry opens a key and may join a batch, whereas a retry does neither.
+        boolean hasRoom = !retries.isEmpty() || (openKeys.size() < limits.keysMax() && openBytes < limits.bytesMax() && batchWindow.hasRoom(keysInBatches, (int) window));
+        return !isStopped && (!isEnding || mustStillWrite) && !isStalled() && hasSingleRoom && hasRoom;
     }
 
     /** Starts retries and new entries until a window is full, or the next entry has to wait. */
@@ -324,11 +351,11 @@ final class Bulk<R> {
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
             // The stream of a putAll may be endless, so it is not read after a close.
-            if (needsEntry() && !(verb == Verb.PUT_ALL && store.environment().isClosed())) {
+            if (needsEntry() && !(verb == Verb.PUT_ALL && environment.isClosed())) {
                 isSourceExhausted = !source.hasNext();
-                heldEntry = isSourceExhausted ? null : new Attempt<>(source.next(), options, Stage.FIRST);
+                heldEntry = isSourceExhausted ? null : new Attempt(source.next(), options, Stage.FIRST);
             }
-            Attempt<R> attempt = nextAttempt(runtime.nanoTime() - startNanos);
+            Attempt attempt = nextAttempt(runtime.nanoTime() - startNanos);
             if (attempt == null) {
                 return;
             }
@@ -346,7 +373,7 @@ final class Bulk<R> {
         }
     }
 
-    private synchronized void awaitBatch(Attempt<R> attempt, CompletableFuture<Boolean> joined) {
+    private synchronized void awaitBatch(Attempt attempt, CompletableFuture<Boolean> joined) {
         long startNanos = runtime.nanoTime();
         int valueBytes = attempt.task().valueBytes();
         int keysAtEntry = batchWindow.enter(valueBytes, startNanos);
@@ -359,11 +386,11 @@ final class Bulk<R> {
             onEnded(() -> {
                 keysInBatches--;
                 if (failure != null) {
-                    onFailure(attempt, failure);
+                    onFailure(attempt, Failures.unwrap(failure));
                 } else if (isStored) {
                     countSuccess(attempt);
                 } else {
-                    retries.add(new Retry<>(attempt.atStage(Stage.AFTER_BATCH), notSent));
+                    retries.add(new Retry(attempt.atStage(Stage.AFTER_BATCH), notSent));
                 }
             });
         });
@@ -374,7 +401,7 @@ final class Bulk<R> {
     }
 
     /** Returns the oldest retry, or else the held entry; null if nothing may start now. */
-    private synchronized @Nullable Attempt<R> nextAttempt(long sourceNanos) {
+    private synchronized @Nullable Attempt nextAttempt(long sourceNanos) {
         // A slow source says nothing about the cluster, so it counts towards a stall as half a timeout at most.
         progressNanos += Math.max(0, sourceNanos - timeoutNanos / 2);
         if (isStopped) {
@@ -383,45 +410,47 @@ final class Bulk<R> {
         if (!retries.isEmpty()) {
             return retries.remove().attempt();
         }
-        Attempt<R> attempt = heldEntry;
+        Attempt attempt = heldEntry;
         if (attempt == null || !openKeys.add(attempt.key())) {
             return null;
         }
         heldEntry = null;
         attempted++;
+        openBytes += attempt.task().valueBytes();
         // Shrinks the window for large values, so that half of the byte limit remains for other writes.
         window = Math.min(
                 window, 1 + OperationLimit.BYTES_MAX / 2.0 / (attempt.task().valueBytes() + 1));
         return attempt;
     }
 
-    private void startSingle(Attempt<R> attempt) {
+    private void startSingle(Attempt attempt) {
         var unused = Failures.attempt(() -> attempt.task().single().apply(attempt.options()))
                 .whenComplete((result, failure) -> onEnded(
                         failure == null
-                                ? () -> onSuccess(attempt, result)
+                                ? () -> countSuccess(attempt)
                                 : () -> onFailure(attempt, Failures.unwrap(failure))));
     }
 
-    private void onSuccess(Attempt<R> attempt, R result) {
-        resultConsumer.accept(attempt.key(), result);
-        countSuccess(attempt);
+    private void close(Attempt attempt) {
+        openKeys.remove(attempt.key());
+        openBytes -= attempt.task().valueBytes();
     }
 
-    private void countSuccess(Attempt<R> attempt) {
-        openKeys.remove(attempt.key());
+    private void countSuccess(Attempt attempt) {
+        close(attempt);
         failures.remove(attempt.key());
+        isFailing = false;
         hasProbed = false;
         successes++;
         progressNanos = runtime.nanoTime();
         stallFailure = null;
-        window = Math.min(WINDOW_MAX, window + WINDOW_GROWTH);
+        window = Math.min(windowMax(), window + WINDOW_GROWTH);
     }
 
-    private void onFailure(Attempt<R> attempt, Throwable thrown) {
+    private void onFailure(Attempt attempt, Throwable thrown) {
         if (!(thrown instanceof DynamoException failure)) {
             // The call throws this, unless it is stopped first and reports its keys instead.
-            giveUp(attempt.key(), new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
+            giveUp(attempt, new UnavailableException(thrown.toString(), Outcome.NOT_APPLIED, null, thrown));
             recordFatalFailure(thrown);
             return;
         }
@@ -429,23 +458,28 @@ final class Bulk<R> {
             // The cluster has answered, so this counts as progress although the value is unusable.
             progressNanos = runtime.nanoTime();
         }
+        if (limits.isPatient() && !isFailing) {
+            progressNanos = runtime.nanoTime(); // patience counts from the first failure, however long that took
+        }
+        isFailing = true;
         boolean isOverdue = runtime.nanoTime() - progressNanos >= stallNanos;
-        stallFailure = isOverdue || store.environment().isClosed() ? failure : null;
+        stallFailure = isOverdue || environment.isClosed() ? failure : null;
         boolean isLast = attempt.stage() == Stage.LAST;
         if (failure instanceof OverloadedException refusal) {
-            queueRetry(isLast ? attempt : attempt.atStage(Stage.AFTER_OVERLOAD), failure, refusal.retryAfter());
-        } else if (Failures.isTransient(failure, store.environment().isClosed()) && !isLast) {
+            queueRetry(isLast ? attempt : attempt.atStage(Stage.REPEATED), failure, refusal.retryAfter());
+        } else if (Failures.isTransient(failure, environment.isClosed()) && !isLast) {
             // The cause may be large values that fill the transport's queues, so the window is halved here too. Without
             // the pause, operations that fail at once would quickly use up the whole source.
-            queueRetry(lastAttempt(attempt, failure), failure, OperationLimit.RETRY_AFTER);
+            Attempt next = limits.isPatient() ? attempt.atStage(Stage.REPEATED) : lastAttempt(attempt, failure);
+            queueRetry(next, failure, OperationLimit.RETRY_AFTER);
         } else {
-            giveUp(attempt.key(), failure);
+            giveUp(attempt, failure);
         }
     }
 
-    private void giveUp(String key, DynamoException failure) {
-        openKeys.remove(key);
-        failures.put(key, withEarlierOutcome(key, failure));
+    private void giveUp(Attempt attempt, DynamoException failure) {
+        close(attempt);
+        failures.put(attempt.key(), withEarlierOutcome(attempt.key(), failure));
         if (!hasProbed && runtime.nanoTime() - progressNanos >= timeoutNanos) {
             // A few unreachable keys can fill a small window, so try others before the call ends.
             hasProbed = true;
@@ -467,18 +501,18 @@ final class Bulk<R> {
         fatalFailure = fatalFailure == null ? failure : fatalFailure;
     }
 
-    private void queueRetry(Attempt<R> attempt, DynamoException failure, Duration pause) {
+    private void queueRetry(Attempt attempt, DynamoException failure, Duration pause) {
         window = Math.max(1, window / 2);
         pauseNanos = pause.toNanos();
-        retries.add(new Retry<>(attempt, failure));
+        retries.add(new Retry(attempt, failure));
     }
 
     /** Builds the last attempt of a key. If the write may be applied, it is retried under the same id. */
-    private Attempt<R> lastAttempt(Attempt<R> attempt, DynamoException failure) {
+    private Attempt lastAttempt(Attempt attempt, DynamoException failure) {
         List<Option> given = new ArrayList<>(List.of(options));
         if (failure.outcome() == Outcome.UNKNOWN) {
             given.add(Option.retryOf(failure.writeId().orElseThrow()));
         }
-        return new Attempt<>(attempt.task(), given.toArray(Option[]::new), Stage.LAST);
+        return new Attempt(attempt.task(), given.toArray(Option[]::new), Stage.LAST);
     }
 }

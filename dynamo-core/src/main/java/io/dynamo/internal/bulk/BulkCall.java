@@ -67,7 +67,7 @@ import java.util.stream.Stream;
  * @param summary builds the result of a call that has finished or given up
  * @param abandoned builds the failure of a call that was interrupted or cancelled
  */
-public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
+public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
 
     public static <V> BulkCall<BulkReadResult<V>> getAll(
             StoreHandle<V> store, AsyncStore<V> async, List<String> keys, Option... options) {
@@ -75,14 +75,18 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         List<String> distinct = keys.stream().distinct().toList();
         BatchReader<V> batches = new BatchReader<>(store, distinct, RequestOptions.of(Verb.GET_ALL, options), found);
         boolean isLarge = keys.size() > BatchReader.SINGLE_KEYS_MAX;
-        Stream<Task<ReadResult<V>>> tasks = IntStream.range(0, distinct.size())
-                .mapToObj(i -> new Task<ReadResult<V>>(
+        Stream<Task> tasks = IntStream.range(0, distinct.size())
+                .mapToObj(i -> new Task(
                         distinct.get(i),
-                        given -> async.get(distinct.get(i), given),
+                        given -> async.get(distinct.get(i), given).thenAccept(read -> found.put(distinct.get(i), read)),
                         () -> isLarge ? batches.read(i) : Optional.empty(),
                         /* valueBytes= */ 0));
-        Bulk<ReadResult<V>> bulk = new Bulk<>(store, Verb.GET_ALL, options, tasks.iterator(), found::put, () -> {});
+        Bulk bulk = bulk(store, Verb.GET_ALL, options, tasks.iterator(), () -> {});
         return new BulkCall<>(bulk, report -> readResult(keys, found, report), BulkCall::stopReason);
+    }
+
+    private static Bulk bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task> tasks, Runnable flush) {
+        return new Bulk(store.environment(), store.name(), verb, Bulk.Limits.of(store, verb, options), options, tasks, flush);
     }
 
     private static <V> BulkReadResult<V> readResult(
@@ -93,6 +97,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
             ReadResult<V> read = found.get(key);
             if (read != null) {
                 reads.put(key, read);
+                failures.remove(key); // read after the call was stopped
             } else {
                 failures.computeIfAbsent(key, notAttempted -> stopReason(report));
             }
@@ -107,7 +112,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         return writeAll(writer.store, batches, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
             byte[] bytes = writer.encodeForPut(key, value);
-            return new Task<>(
+            return new Task(
                     key,
                     given -> writer.putEncoded(key, value, bytes, given).start(),
                     () -> batches.put(key, bytes, expiry, head -> true),
@@ -128,7 +133,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 Optional<Document> created = change.apply(Optional.empty());
                 int bytes = Math.toIntExact(created.orElseThrow().pendingBytes());
                 var reusing = new SizedChange<Document>(bytes, old -> old.isEmpty() ? created : change.apply(old));
-                return new Task<>(
+                return new Task(
                         key, update(writer, key, reusing), () -> batches.create(key, created.get(), bytes), bytes);
             } catch (RuntimeException e) {
                 // The single update runs the change again, and fails.
@@ -137,7 +142,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         });
     }
 
-    private static Function<Option[], CompletionStage<Optional<Document>>> update(
+    private static Function<Option[], CompletionStage<?>> update(
             StoreWriter<Document> writer, String key, UnaryOperator<Optional<Document>> change) {
         return options -> writer.update(key, change, options)
                 .start()
@@ -158,22 +163,22 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
         });
     }
 
-    private static <V, R> BulkCall<Long> writeAll(
+    private static <V> BulkCall<Long> writeAll(
             StoreHandle<?> store,
             BatchWriter<?> batches,
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
-            BiFunction<String, V, Task<R>> toTask) {
+            BiFunction<String, V, Task> toTask) {
         // Not Stream.map, whose iterator would convert all entries of a flatMap at once.
         var given = entries.iterator();
-        Iterator<Task<R>> source = new Iterator<>() {
+        Iterator<Task> source = new Iterator<>() {
             @Override
             public boolean hasNext() {
                 return given.hasNext();
             }
 
             @Override
-            public Task<R> next() {
+            public Task next() {
                 var entry = Objects.requireNonNull(given.next(), "entries");
                 String key = Objects.requireNonNull(entry.getKey(), "key");
                 try {
@@ -183,7 +188,7 @@ public record BulkCall<T>(Bulk<?> bulk, Function<Report, T> summary, Function<Re
                 }
             }
         };
-        Bulk<R> bulk = new Bulk<>(store, Verb.PUT_ALL, options, source, (key, written) -> {}, batches::flush);
+        Bulk bulk = bulk(store, Verb.PUT_ALL, options, source, batches::flush);
         return new BulkCall<>(bulk, BulkCall::writeResult, BulkCall::incomplete);
     }
 

@@ -81,9 +81,8 @@ public final class BatchWriter<V> {
         this.options = RequestOptions.of(Verb.PUT_ALL, options);
     }
 
-    /** Keeps the next batch open until a future completes. Its keys are blocked meanwhile, so that must be soon. */
-    public synchronized void collectUntil(CompletableFuture<Void> offered) {
-        previousAnswered = offered;
+    public long timeoutNanos() {
+        return store.bytes().timeoutNanos(options, /* isWrite= */ true);
     }
 
     /** Starts the open batch, unless it waits for the previous one. Call it when no more entries are at hand. */

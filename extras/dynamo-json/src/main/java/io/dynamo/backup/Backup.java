@@ -145,7 +145,7 @@ public final class Backup {
             Run run = new Run();
             Summary saved = run.write(Channels.newOutputStream(part.channel()));
             part.channel().force(true);
-            Optional<Path> kept = PreviousBackup.keepIfNeeded(target, run.keysByStore);
+            Optional<Path> kept = PreviousBackup.keepIfNeeded(target, run.keysByStore, run.pace.now());
             Files.move(part.path(), target, StandardCopyOption.ATOMIC_MOVE);
             return new Summary(saved.stores(), saved.keys(), saved.completeBefore(), kept);
         } catch (IOException e) {
@@ -205,9 +205,9 @@ public final class Backup {
          * oldest hint if the maximum wait ends first. It stays empty if the hints of some member are unknown.
          */
         private ClusterStatus awaitHints() throws IOException {
-            Instant start = Instant.now();
+            Instant start = pace.now();
             while (true) {
-                Instant requestedAt = Instant.now();
+                Instant requestedAt = pace.now();
                 ClusterStatus status = pace.status();
                 // The members whose hints are unknown: they do not respond, or are still counting the hints on disk.
                 List<String> unknown = new ArrayList<>(status.getUnresponsiveList());
@@ -317,7 +317,7 @@ public final class Backup {
             return pace.awaitRetry();
         }
 
-        private UnavailableException failedException(String reason, @Nullable RuntimeException cause) {
+        private UnavailableException failedException(String reason, @Nullable RuntimeException cause) throws InterruptedIOException {
             return new UnavailableException(
                     "the backup has failed, and must be run again: " + reason
                             + ". " + pace.advice()

@@ -17,7 +17,7 @@ import io.dynamo.backup.Restore.Effect;
 import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe. A <em>document</em> is a CRDT value, whose siblings merge by the timestamps inside them. The steps are:
  *
  * <ol>
- *   <li>If the key has one saved value, try to create it in a batch. This works if the key has no value or tombstone.
+ *   <li>If the key has one saved value, try to {@linkplain #joinBatch create it in a batch}. This works if the key has no value or tombstone.
  *   <li>Otherwise read the key, compare it with the saved values, and decide on the {@link Effect}.
  *   <li>Put each saved sibling, or delete the key. If the saved bytes of a document would not merge correctly, write it
  *       as an update instead ({@link DocumentRestore}).
@@ -63,7 +63,6 @@ final class KeyRestore {
     // and would remove the saved content again if it were put as bytes.
     private boolean isDeletedDocument;
     private boolean isWritten;
-    private boolean hasTriedBatch;
     private long foundBytes; // the size of the current document, whose paths documentRestore may retain
 
     /**
@@ -78,7 +77,8 @@ final class KeyRestore {
             @Nullable Documents documents,
             @Nullable BatchWriter<byte[]> batches,
             Option readQuorum,
-            RestoreLimits limits) {}
+            RestoreLimits limits,
+            InstantSource clock) {}
 
     /**
      * A view of the target store that reads and writes documents.
@@ -108,10 +108,6 @@ final class KeyRestore {
         if (isWritten) {
             return store().get(wanted.key()).thenAccept(read -> verify(SavedKey.values(read)));
         }
-        if (!hasTriedBatch && target.batches != null && wanted.values().size() == 1) {
-            hasTriedBatch = true;
-            return createInBatch(target.batches);
-        }
         return readContext != null
                 ? write(readContext)
                 : store().get(wanted.key(), target.readQuorum).thenCompose(read -> {
@@ -129,37 +125,35 @@ final class KeyRestore {
                 });
     }
 
-    /** Writes the key in a batch if it has no value or tombstone. Otherwise continues with single requests. */
-    private CompletionStage<Void> createInBatch(BatchWriter<byte[]> batches) {
+    /**
+     * Offers the key to a batch, which writes it if it has no value or tombstone. Returns whether it has, as {@link
+     * BatchWriter#put} does. Otherwise {@link #attempt} continues from here.
+     */
+    Optional<CompletableFuture<Boolean>> joinBatch() {
+        BatchWriter<byte[]> batches = target.batches;
+        if (batches == null || isWritten || wanted.values().size() != 1) {
+            return Optional.empty();
+        }
         SavedKey.Value value = wanted.values().get(0);
         Expiry expiry = RequestOptions.of(Verb.PUT, SavedKey.expiryOption(wanted.values()))
                 .expiry();
-        Optional<CompletableFuture<Boolean>> batched =
-                batches.put(wanted.key(), value.bytes().array(), expiry, head -> {
+        return batches.put(wanted.key(), value.bytes().array(), expiry, head -> {
                     readContext = head.context();
                     return !head.hasRecord()
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> batches.isAhead(saved, head))
                                     .isEmpty();
-                });
-        if (batched.isEmpty()) { // the batch cannot take this key, for example because the value is too large
-            return resume();
-        }
-        return batched.get()
-                .handle((isStored, failure) -> {
-                    if (failure == null && !isStored) { // the batch has skipped the key, so read it
+                })
+                .map(batched -> batched.whenComplete((isStored, failure) -> {
+                    if (failure == null && !isStored) { // the batch has skipped the key, so it must be read
                         readContext = null;
-                        return resume();
+                        return;
                     }
                     effect = Effect.CREATED;
-                    if (failure == null) {
-                        return DONE;
+                    if (failure != null) {
+                        unwritten.add(value);
                     }
-                    recordFailure((DynamoException) failure);
-                    unwritten.add(value);
-                    return resume();
-                })
-                .thenCompose(rest -> rest);
+                }));
     }
 
     private AsyncStore<byte[]> store() {
@@ -227,7 +221,7 @@ final class KeyRestore {
 
     private void verify(List<SavedKey.Value> found) {
         boolean hasSurvived = documentRestore == null
-                ? Set.copyOf(found).equals(Set.copyOf(wanted.asOf(Instant.now()).values()))
+                ? Set.copyOf(found).equals(Set.copyOf(wanted.asOf(target.clock.instant()).values()))
                 : DocumentRestore.merge(found)
                         .filter(documentRestore::isPreservedIn)
                         .isPresent();

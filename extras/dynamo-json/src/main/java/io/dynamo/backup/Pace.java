@@ -2,18 +2,19 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.inspect.Inspectable;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.ClusterStatus;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.concurrent.CompletionException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeoutException;
 
-/** Sizes the concurrency of a backup or restore, and times its retries after failures. Not thread-safe. */
+/** Sizes the concurrency of a backup or restore, and gives it the time and the waits of its node or client. Not thread-safe. */
 final class Pace {
     private static final int FULL_SPEED_FACTOR = 4;
     private static final int CONCURRENCY_MAX = 128;
@@ -29,9 +30,6 @@ final class Pace {
     private boolean isFailing;
 
     Pace(Dynamo dynamo, Duration maxWait) {
-        if (dynamo instanceof Inspectable node && node.isSimulated()) {
-            throw new IllegalArgumentException("backups and restores cannot run in virtual time: use DynamoNode.local");
-        }
         this.environment = Stores.of(dynamo).environment;
         this.dynamo = dynamo;
         this.maxWait = maxWait;
@@ -55,16 +53,27 @@ final class Pace {
         return Failures.isTransient(failure, environment.isClosed());
     }
 
-    ClusterStatus status() {
+    Instant now() {
+        return Instant.EPOCH.plus(environment.runtime.wallMicros(), ChronoUnit.MICROS);
+    }
+
+    ClusterStatus status() throws InterruptedIOException {
+        return await(environment, dynamo.admin().status());
+    }
+
+    /** Blocks until a request has ended, which its own timeout ensures. */
+    static <T> T await(Environment environment, CompletionStage<T> request) throws InterruptedIOException {
         try {
-            return dynamo.admin().status().toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            return environment.runtime.await(request, Long.MAX_VALUE);
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException("interrupted");
+        } catch (TimeoutException e) {
+            throw new IllegalStateException(e);
         }
     }
 
     /** Returns what an operator should do after the maximum wait has passed. */
-    String advice() {
+    String advice() throws InterruptedIOException {
         try {
             ClusterStatus status = status();
             boolean areAllUp = status.getUnresponsiveList().isEmpty();
@@ -87,9 +96,10 @@ final class Pace {
 
     /** Pauses before another attempt. Returns false instead if attempts have failed for too long. */
     boolean awaitRetry() throws InterruptedIOException {
-        failingSinceNanos = isFailing ? failingSinceNanos : System.nanoTime();
+        long nowNanos = environment.runtime.nanoTime();
+        failingSinceNanos = isFailing ? failingSinceNanos : nowNanos;
         isFailing = true;
-        if (Duration.ofNanos(System.nanoTime() - failingSinceNanos).compareTo(maxWait) >= 0) {
+        if (Duration.ofNanos(nowNanos - failingSinceNanos).compareTo(maxWait) >= 0) {
             return false;
         }
         sleep(RETRY_NANOS);
@@ -97,7 +107,7 @@ final class Pace {
     }
 
     void sleep(long nanos) throws InterruptedIOException {
-        LockSupport.parkNanos(nanos);
+        await(environment, environment.runtime.delay(nanos));
         stopIfInterrupted();
     }
 

@@ -2,7 +2,6 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
-import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.ScanPosition;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.spi.ByteStore.Page;
@@ -11,9 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Scans a store in several slices (ranges of the ring) at once, with one page request in flight for each. It returns
@@ -23,7 +20,7 @@ final class ParallelScan {
     private final TypedStore<byte[]> store;
     // The next position of each unfinished slice, in round-robin order. Request i reads the page at position i.
     private final List<byte[]> positions = new ArrayList<>();
-    private final Deque<Future<Page<Entry<byte[]>>>> requests = new ArrayDeque<>();
+    private final Deque<CompletionStage<Page<Entry<byte[]>>>> requests = new ArrayDeque<>();
 
     ParallelScan(TypedStore<byte[]> store, int slices) {
         this.store = store;
@@ -42,19 +39,16 @@ final class ParallelScan {
             requests.add(store.scanPage(positions.get(requests.size()), quorum));
         }
         try {
-            Page<Entry<byte[]>> page = requests.element().get();
+            Page<Entry<byte[]>> page = Pace.await(store.writer().store.environment(), requests.element());
             var unused = requests.remove();
             positions.remove(0);
             if (page.next().length > 0) {
                 positions.add(page.next());
             }
             return page.items();
-        } catch (ExecutionException e) {
+        } catch (RuntimeException e) {
             requests.clear();
-            throw Failures.unchecked(Objects.requireNonNull(e.getCause()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted");
+            throw e;
         }
     }
 }

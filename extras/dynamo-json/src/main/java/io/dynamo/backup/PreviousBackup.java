@@ -24,8 +24,8 @@ final class PreviousBackup {
      *
      * @param currentKeys the number of keys of each store in the new backup
      */
-    static Optional<Path> keepIfNeeded(Path file, Map<String, Long> currentKeys) throws IOException {
-        if (!Files.exists(file) || !mayHaveLostKeys(file, currentKeys)) {
+    static Optional<Path> keepIfNeeded(Path file, Map<String, Long> currentKeys, Instant now) throws IOException {
+        if (!Files.exists(file) || !mayHaveLostKeys(file, currentKeys, now)) {
             return Optional.empty();
         }
         String time = TIME.format(Files.getLastModifiedTime(file).toInstant());
@@ -36,12 +36,11 @@ final class PreviousBackup {
         return Optional.of(Files.move(file, kept));
     }
 
-    private static boolean mayHaveLostKeys(Path file, Map<String, Long> currentKeys) throws IOException {
+    private static boolean mayHaveLostKeys(Path file, Map<String, Long> currentKeys, Instant now) throws IOException {
         if (!Files.isReadable(file)) {
             return true;
         }
         Map<String, Long> keys = new TreeMap<>();
-        Instant now = Instant.now();
         try (InputStream content = Files.newInputStream(file);
                 BackupReader reader = new BackupReader(file, content, /* skipsVerification= */ true)) {
             try {

@@ -143,7 +143,7 @@ class RestoreBesideUpdatesTest {
     }
 
     @Test
-    void deletedKeyThatIsCreatedBetweenTheReadAndTheWriteOfARestore_isKept() {
+    void deletedKeyThatIsCreatedBetweenTheReadAndTheWriteOfARestore_isKept() throws IOException {
         set("k", "/saved", "1");
         Store<byte[]> raw = store(node, "lists");
         SavedKey saved = new SavedKey("lists", "k", SavedKey.values(raw.get("k")));
@@ -160,7 +160,7 @@ class RestoreBesideUpdatesTest {
                 new KeyRestore.Documents(documents, 1),
                 null,
                 RequestOptions.needingPrimary(),
-                MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()));
+                MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()), Instant::now);
 
         assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(KEPT);
         assertThat(documents().get("k").value().orElseThrow().children("")).containsExactly("new");

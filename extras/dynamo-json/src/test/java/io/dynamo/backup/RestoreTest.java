@@ -47,6 +47,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -412,7 +413,7 @@ class RestoreTest {
                 .toList();
         KeyRestore key = new KeyRestore(
                 new KeyRestore.Target(
-                        store, null, null, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9)),
+                        store, null, null, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9), Instant::now),
                 new SavedKey("carts", "deleted", values),
                 false,
                 false);
@@ -441,10 +442,13 @@ class RestoreTest {
         var batches = new BatchWriter<>(
                 new StoreWriter<>(handle, new FailedUpdates()), Option.timeout(Duration.ofSeconds(10)));
         var target = new KeyRestore.Target(
-                carts.async(), null, batches, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9));
+                carts.async(), null, batches, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9), Instant::now);
         var saved = new SavedKey("carts", "fresh", List.of(new SavedKey.Value(ByteBuffer.wrap(bytes("1")), null)));
 
-        assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(CREATED);
+        var key = new KeyRestore(target, saved, false, false);
+        key.recordFailure((DynamoException) catchThrowable(key.joinBatch().orElseThrow()::join).getCause());
+
+        assertThat(key.attempt().join()).isEqualTo(CREATED);
         assertThat(applied).containsExactly(List.of(Fate.STORED));
         assertThat(carts.get("fresh").siblings()).containsExactly(bytes("1"));
     }

@@ -31,6 +31,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         RecordBugs.ALL,
                         ListBugs.ALL,
                         BatchBugs.ALL,
+                        BackupBugs.ALL,
                         WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();

@@ -352,14 +352,12 @@ class BatchTest {
     }
 
     @Test
-    void batch_thatIsKeptOpen_collectsEntriesThatArriveSlowly() {
+    void batch_collectsEntries_untilItIsFlushed() {
         var batches = new BatchWriter<>(TypedStore.of(store).writer());
-        CompletableFuture<Void> offered = new CompletableFuture<>();
-        batches.collectUntil(offered);
         var first = batches.put("{g}1", new byte[1], null, head -> true).orElseThrow();
-        cluster.time.run(Duration.ofMillis(50));
+        cluster.time.run(Duration.ofMillis(3));
         var second = batches.put("{g}2", new byte[1], null, head -> true).orElseThrow();
-        offered.complete(null);
+        batches.flush();
 
         assertThat(await(first.thenCombine(second, Boolean::logicalAnd))).isTrue();
         assertThat(cluster.network.sent(BatchReplicaRequest.class))
