@@ -59,8 +59,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         this.tokens = new ContextTokens(
                 core.cluster(), core.membership().state().clusterIdentity().tokenKey());
         this.stores = new Stores(core.runtime(), core.limit(), core.clock()::millis, LOG::warn, this::open);
-        this.admin =
-                new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers), stores);
+        this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers), stores);
     }
 
     @Override

@@ -113,6 +113,7 @@ public final class Bulk {
     private long openBytes;
     /** Whether an operation has failed since the last success. */
     private boolean isFailing;
+
     private boolean isSourceExhausted;
     private volatile boolean isStopped;
     private long attempted;
@@ -197,7 +198,14 @@ public final class Bulk {
         }
     }
 
-    Bulk(Environment environment, String store, Verb verb, Limits limits, Option[] options, Iterator<Task> source, Runnable flush) {
+    Bulk(
+            Environment environment,
+            String store,
+            Verb verb,
+            Limits limits,
+            Option[] options,
+            Iterator<Task> source,
+            Runnable flush) {
         this.environment = environment;
         this.runtime = environment.runtime;
         this.name = verb + " " + store;
@@ -284,8 +292,7 @@ public final class Bulk {
     synchronized Report stop(String reason, @Nullable Throwable cause) {
         processResults();
         isStopped = true;
-        return report(
-                new UnavailableException(name + ": " + reason, Outcome.NOT_APPLIED, null, cause));
+        return report(new UnavailableException(name + ": " + reason, Outcome.NOT_APPLIED, null, cause));
     }
 
     private Report report(@Nullable UnavailableException stopped) {
@@ -294,10 +301,7 @@ public final class Bulk {
         openKeys.forEach(key -> all.put(
                 key,
                 new UnavailableException(
-                        name + "/" + key + ": still in flight when the call ended",
-                        outcome,
-                        null,
-                        null)));
+                        name + "/" + key + ": still in flight when the call ended", outcome, null, null)));
         retries.forEach(retry -> all.put(
                 retry.attempt().key(), withEarlierOutcome(retry.attempt().key(), retry.failure())));
         return new Report(attempted, successes, Collections.unmodifiableMap(all), stopped);
@@ -341,7 +345,10 @@ public final class Bulk {
                 !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
         boolean hasSingleRoom = inFlight() - keysInBatches < (int) window;
         // A new entry opens a key and may join a batch, whereas a retry does neither.
-        boolean hasRoom = !retries.isEmpty() || (openKeys.size() < limits.keysMax() && openBytes < limits.bytesMax() && batchWindow.hasRoom(keysInBatches, (int) window));
+        boolean hasRoom = !retries.isEmpty()
+                || (openKeys.size() < limits.keysMax()
+                        && openBytes < limits.bytesMax()
+                        && batchWindow.hasRoom(keysInBatches, (int) window));
         return !isStopped && (!isEnding || mustStillWrite) && !isStalled() && hasSingleRoom && hasRoom;
     }
 

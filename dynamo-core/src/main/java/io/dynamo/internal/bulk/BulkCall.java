@@ -86,7 +86,8 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
     }
 
     private static Bulk bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task> tasks, Runnable flush) {
-        return new Bulk(store.environment(), store.name(), verb, Bulk.Limits.of(store, verb, options), options, tasks, flush);
+        return new Bulk(
+                store.environment(), store.name(), verb, Bulk.Limits.of(store, verb, options), options, tasks, flush);
     }
 
     private static <V> BulkReadResult<V> readResult(

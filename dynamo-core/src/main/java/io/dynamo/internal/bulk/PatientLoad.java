@@ -24,7 +24,11 @@ import java.util.concurrent.TimeoutException;
  * @param bytesMax no task starts while those in flight have values of this size
  */
 public record PatientLoad(
-        Environment environment, Collection<BatchWriter<byte[]>> writers, Duration patience, int keysMax, long bytesMax) {
+        Environment environment,
+        Collection<BatchWriter<byte[]>> writers,
+        Duration patience,
+        int keysMax,
+        long bytesMax) {
     // A task may make any number of requests, each with a timeout of its own.
     private static final long UNLIMITED_NANOS = Long.MAX_VALUE;
 
@@ -40,14 +44,22 @@ public record PatientLoad(
         var patienceNanos = OptionalLong.of(TimeUnit.NANOSECONDS.convert(patience));
         var limits = new Bulk.Limits(timeoutNanos, patienceNanos, keysMax, bytesMax);
         Bulk bulk = new Bulk(
-                environment, "of a backup", Verb.PUT_ALL, limits, new Option[0], tasks, () -> writers.forEach(BatchWriter::flush));
+                environment,
+                "of a backup",
+                Verb.PUT_ALL,
+                limits,
+                new Option[0],
+                tasks,
+                () -> writers.forEach(BatchWriter::flush));
         try {
             while (true) {
                 Optional<CompletableFuture<Void>> next = bulk.advance(bulk.runtime::isInterrupted);
                 onProgress.run();
                 if (next.isEmpty()) {
                     Bulk.Report report = bulk.finish();
-                    return report.failures().values().stream().findFirst().or(() -> Optional.ofNullable(report.stopped()));
+                    return report.failures().values().stream()
+                            .findFirst()
+                            .or(() -> Optional.ofNullable(report.stopped()));
                 }
                 bulk.runtime.await(next.get(), UNLIMITED_NANOS);
             }

@@ -317,7 +317,8 @@ public final class Backup {
             return pace.awaitRetry();
         }
 
-        private UnavailableException failedException(String reason, @Nullable RuntimeException cause) throws InterruptedIOException {
+        private UnavailableException failedException(String reason, @Nullable RuntimeException cause)
+                throws InterruptedIOException {
             return new UnavailableException(
                     "the backup has failed, and must be run again: " + reason
                             + ". " + pace.advice()

@@ -221,7 +221,8 @@ final class KeyRestore {
 
     private void verify(List<SavedKey.Value> found) {
         boolean hasSurvived = documentRestore == null
-                ? Set.copyOf(found).equals(Set.copyOf(wanted.asOf(target.clock.instant()).values()))
+                ? Set.copyOf(found)
+                        .equals(Set.copyOf(wanted.asOf(target.clock.instant()).values()))
                 : DocumentRestore.merge(found)
                         .filter(documentRestore::isPreservedIn)
                         .isPresent();

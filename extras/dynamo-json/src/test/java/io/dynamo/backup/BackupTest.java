@@ -396,12 +396,18 @@ class BackupTest {
             if (isRaisedAgain) {
                 changes.add(new StoreQuorum("likes", 3, 3, 1));
             }
-            ClusterAdmin admin = proxy(ClusterAdmin.class, (proxy, method, arguments) -> {
-                if (method.getName().equals("members") && !changes.isEmpty()) {
-                    a.admin().change(changes.remove()).toCompletableFuture().join();
-                }
-                return method.invoke(a.admin(), arguments);
-            }, Stores.Owner.class);
+            ClusterAdmin admin = proxy(
+                    ClusterAdmin.class,
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("members") && !changes.isEmpty()) {
+                            a.admin()
+                                    .change(changes.remove())
+                                    .toCompletableFuture()
+                                    .join();
+                        }
+                        return method.invoke(a.admin(), arguments);
+                    },
+                    Stores.Owner.class);
             Dynamo changing = proxy(
                     Dynamo.class,
                     (proxy, method, arguments) ->

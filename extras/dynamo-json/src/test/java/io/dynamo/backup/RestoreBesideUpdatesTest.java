@@ -160,7 +160,8 @@ class RestoreBesideUpdatesTest {
                 new KeyRestore.Documents(documents, 1),
                 null,
                 RequestOptions.needingPrimary(),
-                MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()), Instant::now);
+                MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()),
+                Instant::now);
 
         assertThat(new KeyRestore(target, saved, false, false).attempt().join()).isEqualTo(KEPT);
         assertThat(documents().get("k").value().orElseThrow().children("")).containsExactly("new");

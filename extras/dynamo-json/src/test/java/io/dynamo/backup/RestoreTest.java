@@ -413,7 +413,12 @@ class RestoreTest {
                 .toList();
         KeyRestore key = new KeyRestore(
                 new KeyRestore.Target(
-                        store, null, null, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9), Instant::now),
+                        store,
+                        null,
+                        null,
+                        RequestOptions.needingPrimary(),
+                        new RestoreLimits(9, 9, 9, 9),
+                        Instant::now),
                 new SavedKey("carts", "deleted", values),
                 false,
                 false);
@@ -442,11 +447,17 @@ class RestoreTest {
         var batches = new BatchWriter<>(
                 new StoreWriter<>(handle, new FailedUpdates()), Option.timeout(Duration.ofSeconds(10)));
         var target = new KeyRestore.Target(
-                carts.async(), null, batches, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9), Instant::now);
+                carts.async(),
+                null,
+                batches,
+                RequestOptions.needingPrimary(),
+                new RestoreLimits(9, 9, 9, 9),
+                Instant::now);
         var saved = new SavedKey("carts", "fresh", List.of(new SavedKey.Value(ByteBuffer.wrap(bytes("1")), null)));
 
         var key = new KeyRestore(target, saved, false, false);
-        key.recordFailure((DynamoException) catchThrowable(key.joinBatch().orElseThrow()::join).getCause());
+        key.recordFailure((DynamoException)
+                catchThrowable(key.joinBatch().orElseThrow()::join).getCause());
 
         assertThat(key.attempt().join()).isEqualTo(CREATED);
         assertThat(applied).containsExactly(List.of(Fate.STORED));

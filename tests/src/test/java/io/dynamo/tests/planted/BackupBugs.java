@@ -11,7 +11,6 @@ final class BackupBugs {
                 .failsTest("BackupSimTest", "restoreUnderFaults_bringsBackExactlyWhatWasAcknowledgedBeforeTheBackup");
     }
 
-    static final List<PlantedBug> ALL = List.of(
-            named("a restore retries a write under a new id")
-                    .in("KeyRestore", "failure.outcome() == Outcome.UNKNOWN", "false"));
+    static final List<PlantedBug> ALL = List.of(named("a restore retries a write under a new id")
+            .in("KeyRestore", "failure.outcome() == Outcome.UNKNOWN", "false"));
 }

@@ -24,10 +24,16 @@ final class BatchBugs {
             named("a batch is acknowledged by one primary", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
                     .in("BatchWrite", "Math.max(plan.w(), plan.durable())", "1"),
             named("a batch without a quorum counts as not applied", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
-                    .in("BatchWriter", "sent.get(i).fate = fates.get(i);", "sent.get(i).fate = fates.get(i) == Fate.STORED ? Fate.STORED : Fate.NOT_APPLIED;"),
+                    .in(
+                            "BatchWriter",
+                            "sent.get(i).fate = fates.get(i);",
+                            "sent.get(i).fate = fates.get(i) == Fate.STORED ? Fate.STORED : Fate.NOT_APPLIED;"),
             named("an unconfirmed write gives up its turn", "unconfirmedRecord_isNotCountedAgain_byAQueuedPut")
                     .in("UnconfirmedWrite", "writer.queue.leave(key, turn);", "")
-                    .in("UnconfirmedWrite", "markUnconfirmed(write.id());", "markUnconfirmed(write.id()); writer.queue.leave(key, turn);"),
+                    .in(
+                            "UnconfirmedWrite",
+                            "markUnconfirmed(write.id());",
+                            "markUnconfirmed(write.id()); writer.queue.leave(key, turn);"),
             named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAPrimaryWhoseStorageFails")
                     .in("BatchDispatcher", "response instanceof PutReplicaResponse", "true"),
             named(

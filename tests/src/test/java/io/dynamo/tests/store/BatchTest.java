@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -54,6 +52,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A batch keeps the promises of single writes, or leaves its keys to them (ADR 0060). */
 class BatchTest {
@@ -149,7 +149,10 @@ class BatchTest {
         cluster.network.hold(BatchTest::isBatchWrite);
         List<String> taken = new ArrayList<>();
         for (String call : List.of("x", "y")) {
-            store.async().putAll(IntStream.range(0, 2_000).mapToObj(i -> Map.entry(call + i, call)).peek(entry -> taken.add(entry.getValue())));
+            store.async()
+                    .putAll(IntStream.range(0, 2_000)
+                            .mapToObj(i -> Map.entry(call + i, call))
+                            .peek(entry -> taken.add(entry.getValue())));
             cluster.time.run(Duration.ofMillis(20));
         }
 
@@ -248,13 +251,16 @@ class BatchTest {
     @ValueSource(strings = {"b", "c"})
     void getAll_besideASilentReplica_asksAnother_andSendsNoSingleGets(String silent) {
         store.putAll(entries(20, "v"));
-        cluster.network.lose(sent -> sent.is(BatchReplicaRequest.class) && sent.to().equals(silent));
+        cluster.network.lose(
+                sent -> sent.is(BatchReplicaRequest.class) && sent.to().equals(silent));
 
         var result = store.async().getAll(keys(20));
         cluster.time.run(Duration.ofMillis(60));
 
         assertThat(result).isCompleted();
-        assertThat(await(result).reads().values()).hasSize(20).allMatch(read -> !read.answered().contains(silent));
+        assertThat(await(result).reads().values())
+                .hasSize(20)
+                .allMatch(read -> !read.answered().contains(silent));
         assertThat(cluster.network.sent(GetReplicaRequest.class)).isEmpty();
     }
 
@@ -268,10 +274,12 @@ class BatchTest {
         List<Put> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             WriteId id = new WriteId(cluster.core("a").clock().millis(), i);
-            puts.add(new Put(prefix + i, new Write(new byte[valueBytes], Context.none(), null, id, Attempt.FIRST, 0, null)));
+            puts.add(new Put(
+                    prefix + i, new Write(new byte[valueBytes], Context.none(), null, id, Attempt.FIRST, 0, null)));
         }
         int before = cluster.network.sent(BatchReplicaRequest.class).size();
-        assertThat(await(bytes().writeBatch(puts, RequestOptions.NONE, LIMIT.toNanos()))).containsOnly(Fate.STORED);
+        assertThat(await(bytes().writeBatch(puts, RequestOptions.NONE, LIMIT.toNanos())))
+                .containsOnly(Fate.STORED);
         return cluster.network.sent(BatchReplicaRequest.class).size() - before;
     }
 
@@ -497,7 +505,9 @@ class BatchTest {
         cluster.time.run(Duration.ofMillis(300));
 
         assertThat(cluster.network.sent(PutReplicaRequest.class)).isNotEmpty();
-        assertThat(cluster.network.sent(GetReplicaRequest.class)).as("reads of the queued put").isEmpty();
+        assertThat(cluster.network.sent(GetReplicaRequest.class))
+                .as("reads of the queued put")
+                .isEmpty();
         cluster.network.heal();
         await(load.thenCompose(loaded -> queued));
         assertThat(accounts("b").get("k0", Option.r(3))).contains(new Account("y", 100));
@@ -510,7 +520,8 @@ class BatchTest {
             full.network.lose(BatchTest::isBatchWrite);
 
             var results = keys(70).stream()
-                    .map(key -> batches.put(key, new byte[1], null, head -> true).orElseThrow())
+                    .map(key ->
+                            batches.put(key, new byte[1], null, head -> true).orElseThrow())
                     .toList();
             full.time.run(TestCluster.SECOND);
 
