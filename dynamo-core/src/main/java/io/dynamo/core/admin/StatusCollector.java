@@ -6,6 +6,7 @@ import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.internal.admin.MembershipMapper;
@@ -41,7 +42,7 @@ final class StatusCollector {
             AdminRequest.newBuilder().setStatus(true).build();
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
     /** A dead member still counts as linked for a few seconds. One that is linked after this wait is really up. */
-    private static final Duration LINK_TIMEOUT = Duration.ofSeconds(6);
+    private static final Duration LINK_TIMEOUT = Duration.ofNanos(HeartbeatTiming.UNLINKED_NANOS);
 
     private static final Duration SIZES_TIMEOUT = Duration.ofSeconds(10);
 

@@ -5,6 +5,7 @@ import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Standing;
@@ -169,7 +170,7 @@ final class JoinRequestHandler {
             // The node at the known address may have just died. Refuse only if it sends another heartbeat within the
             // timeout. Otherwise its link ends, and the next join request succeeds.
             long heardNanos = link.lastHeartbeatNanos();
-            services.runtime().schedule(PeerLink.HEARTBEAT_TIMEOUT_NANOS, () -> {
+            services.runtime().schedule(HeartbeatTiming.TIMEOUT_NANOS, () -> {
                 if (link.lastHeartbeatNanos() != heardNanos && !link.address().equals(request.address())) {
                     refuse(member, request, idInUseReason(member));
                 }

@@ -4,6 +4,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.link.SharedSettings;
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.ring.ClusterIdentity;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterState.Member;
@@ -56,7 +57,8 @@ public final class Joining implements Transport.Receiver {
      * Replaces {@link #ROUNDS_TO_LISTEN} once a heartbeat arrives. Its sender knew an earlier process at this address,
      * and sends the cluster state only after its connection to that process has timed out.
      */
-    private static final int ROUNDS_AFTER_A_HEARTBEAT = 28;
+    private static final int ROUNDS_AFTER_A_HEARTBEAT =
+            (int) ((HeartbeatTiming.UNLINKED_NANOS + HeartbeatTiming.INTERVAL_NANOS) / ROUND_NANOS);
 
     private static final int ROUNDS_UNTIL_FIRST_LOG = 20;
     private static final int ROUNDS_BETWEEN_LOGS = 120;

@@ -71,7 +71,7 @@ final class CompleteReadRequest extends PendingRequest {
         }
 
         // Messages may be lost, so onWake repeats them at the usual resend interval.
-        wakeIn(coordinator.retryBaseNanos(deadlineNanos - startNanos) / QuorumRequest.RESENDS + 1);
+        wakeIn(coordinator.timing(deadlineNanos - startNanos).resendNanos() + 1);
         for (Peer member : List.copyOf(awaited)) {
             if (member.isSelf()) {
                 coordinator.replica().read(key, (set, failure) -> recordAnswer(member, set, failure));

@@ -23,8 +23,7 @@ abstract class CoordinatedRequest extends PendingRequest {
 
     final Coordinator coordinator;
     final StorePolicy store;
-    /** The period, normally one second, of which all resend and failover delays are fractions. */
-    final long retryBaseNanos;
+    final RequestTiming timing;
     /** Null if neither the caller nor a listener wants a trace. */
     final @Nullable TraceRecorder recorder;
 
@@ -33,7 +32,7 @@ abstract class CoordinatedRequest extends PendingRequest {
         super(coordinator.requests(), timeoutNanos);
         this.coordinator = coordinator;
         this.store = store;
-        this.retryBaseNanos = coordinator.retryBaseNanos(timeoutNanos);
+        this.timing = coordinator.timing(timeoutNanos);
         this.recorder = recorder;
     }
 
@@ -51,14 +50,14 @@ abstract class CoordinatedRequest extends PendingRequest {
     final long failoverNanos() {
         long expectedNanos = coordinator.backlogNanos() + withMargin(coordinator.routing().distanceNanos());
         return Math.max(
-                retryBaseNanos / QuorumRequest.RESENDS,
+                timing.resendNanos(),
                 Math.min((deadlineNanos - startNanos) / SENDS_MIN, expectedNanos));
     }
 
-    /** Lengthens a resend interval once {@link #retryBaseNanos} has passed, so that long timeouts add little load. */
+    /** Lengthens a resend interval once the retry base has passed, so that long timeouts add little load. */
     final long withBackoff(long intervalNanos) {
         long elapsedNanos = elapsedNanos();
-        return elapsedNanos < retryBaseNanos ? intervalNanos : Math.max(intervalNanos, elapsedNanos / 2);
+        return elapsedNanos < timing.retryBaseNanos() ? intervalNanos : Math.max(intervalNanos, elapsedNanos / 2);
     }
 
     /** Adds a quarter to a network round trip, to allow for jitter and the work of the replica. */

@@ -26,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,11 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardRequest extends CoordinatedRequest {
 
-    /** Each send waits for its answer for at least {@link #retryBaseNanos} (normally one second) divided by this. */
-    private static final int RESEND_DIVISOR = 8;
-
     private static final String NO_ANSWER = "";
-    private static final long STATE_MISMATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final StoredKey key;
     private final WriteCommand command;
@@ -89,7 +84,7 @@ final class ForwardRequest extends CoordinatedRequest {
         this.result = result;
         this.coordinators = coordinators;
         this.mayBeMintedElsewhere = command.attempt() == Attempt.RETRY_ELSEWHERE;
-        this.minWaitNanos = retryBaseNanos / RESEND_DIVISOR;
+        this.minWaitNanos = timing.forwardNanos();
         if (recorder != null) {
             PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
             recorder.begin(list.peers(), list.n(), plan.w());
@@ -250,7 +245,7 @@ final class ForwardRequest extends CoordinatedRequest {
             if (rejection.reason() == Rejection.Reason.OTHER_PLACEMENT) {
                 // Nothing was applied. Both nodes learn the latest state of the cluster within moments.
                 hasStateMismatch = true;
-                wakeIn(STATE_MISMATCH_DELAY_NANOS);
+                wakeIn(RequestTiming.STATE_MISMATCH_DELAY_NANOS);
                 return;
             }
             // The node has restarted, but may have received a duplicate of the message before the restart.

@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.peer.Peer;
 import java.util.Arrays;
 import java.util.List;
@@ -12,21 +13,11 @@ import java.util.function.Predicate;
  */
 final class QuorumHold {
 
-    /** A request waits for primaries that may answer soon for its timeout divided by this. */
-    private static final int MISSING_PRIMARY_DIVISOR = 3;
-    /**
-     * A write waits for slow primaries for the retry base divided by this, before it settles for fallbacks. A
-     * forwarding node waits twice as long for its coordinator.
-     */
-    private static final int SLOW_PRIMARY_DIVISOR = 16;
     /** How often a request that waits for primaries checks whether their links have returned. */
     private static final long RELINK_CHECK_NANOS = 20_000_000;
 
     /** How long a read waits for a nearby holder that seems to be down, or whose answer is probably redundant. */
     private static final long HOLDER_NANOS = 50_000_000;
-
-    /** A node notices a silent member within this time: a heartbeat interval, its allowed delay, and one round. */
-    private static final long NOTICE_NANOS = 1_400_000_000;
 
     /** Why a met quorum is held. */
     enum Reason {
@@ -46,8 +37,7 @@ final class QuorumHold {
 
     private final Coordinator coordinator;
     private final Quorum quorum;
-    private final long timeoutNanos;
-    private final long retryBaseNanos;
+    private final RequestTiming timing;
     // 0 until the request first has to wait for a missing primary.
     private long missingPrimaryEndNanos;
     private long extraReplicaEndNanos;
@@ -55,11 +45,10 @@ final class QuorumHold {
     // 0 until a write first has to wait because of a new outage.
     private long noticeEndNanos;
 
-    QuorumHold(Coordinator coordinator, Quorum quorum, long timeoutNanos, long retryBaseNanos) {
+    QuorumHold(Coordinator coordinator, Quorum quorum, RequestTiming timing) {
         this.coordinator = coordinator;
         this.quorum = quorum;
-        this.timeoutNanos = timeoutNanos;
-        this.retryBaseNanos = retryBaseNanos;
+        this.timing = timing;
     }
 
     /** Makes a request wait until the given time for all healthy replicas that it asks. */
@@ -83,7 +72,7 @@ final class QuorumHold {
                 if (!hasAwaitedPrimary()) {
                     // The wait must not use up the time of a request that reached its fallbacks late.
                     missingPrimaryEndNanos = elapsedNanos
-                            + Math.min(timeoutNanos / MISSING_PRIMARY_DIVISOR, (timeoutNanos - elapsedNanos) / 2);
+                            + Math.min(timing.missingPrimaryNanos(), (timing.timeoutNanos() - elapsedNanos) / 2);
                 }
                 if (elapsedNanos < missingPrimaryEndNanos) {
                     return Reason.MISSING_PRIMARY;
@@ -121,7 +110,7 @@ final class QuorumHold {
     /** Returns when {@link #reason} may change without another answer; the timeout if it cannot. */
     long nextCheckNanos(long elapsedNanos) {
         long endNanos = Math.max(slowPrimaryEndNanos(), extraReplicaEndNanos);
-        long nextNanos = endNanos > elapsedNanos ? endNanos : timeoutNanos;
+        long nextNanos = endNanos > elapsedNanos ? endNanos : timing.timeoutNanos();
         return hasAwaitedPrimary() || awaitsHolders() || hasAwaitedNotice()
                 ? Math.min(nextNanos, elapsedNanos + RELINK_CHECK_NANOS)
                 : nextNanos;
@@ -141,12 +130,12 @@ final class QuorumHold {
                 .filter(call -> isAwaited.test(call) && isWorking(call.peer, nowNanos, elapsedNanos))
                 .count();
         if (working > 1 && quorum.requiredPrimaries() > 0) {
-            return timeoutNanos;
+            return timing.timeoutNanos();
         }
         boolean isAnyOutOfReach =
                 quorum.calls().stream().filter(call -> !call.isOk()).count() > 1
                         || !Arrays.stream(quorum.firstList().peers()).allMatch(Peer::isLinked);
-        long longNanos = timeoutNanos / MISSING_PRIMARY_DIVISOR;
+        long longNanos = timing.missingPrimaryNanos();
         return working > 0 && isAnyOutOfReach
                 ? longNanos
                 : Math.min(longNanos, HOLDER_NANOS + quorum.longest(isAwaited, Peer::distanceNanos));
@@ -158,7 +147,7 @@ final class QuorumHold {
                 || (peer.isLinked()
                         && ((peer.isUp() && peer.isHeartbeatOnTime())
                                 || peer.unresponsiveNanos(nowNanos)
-                                        < Math.min(elapsedNanos - HOLDER_NANOS / 2, QuorumRequest.FAILOVER_NANOS)));
+                                        < Math.min(elapsedNanos - HOLDER_NANOS / 2, RequestTiming.FAILOVER_NANOS)));
     }
 
     /**
@@ -174,10 +163,10 @@ final class QuorumHold {
             if (primary.isLinked()
                     && silentNanos > elapsedNanos / 2
                     && !coordinator.storageOf(primary).delaysWrites()) {
-                waitNanos = Math.max(waitNanos, NOTICE_NANOS + primary.longestTripNanos() - silentNanos);
+                waitNanos = Math.max(waitNanos, HeartbeatTiming.NOTICE_NANOS + primary.longestTripNanos() - silentNanos);
             }
         }
-        return lacking.size() > 1 && waitNanos > 0 ? Math.min(timeoutNanos / 2, elapsedNanos + waitNanos) : 0;
+        return lacking.size() > 1 && waitNanos > 0 ? Math.min(timing.timeoutNanos() / 2, elapsedNanos + waitNanos) : 0;
     }
 
     private boolean mayAnswerSoon(Peer primary, long resendNanos) {
@@ -205,6 +194,6 @@ final class QuorumHold {
             return 0;
         }
         long distanceNanos = quorum.longest(ReplicaCall::isOpen, Peer::distanceNanos);
-        return Math.min(timeoutNanos / 2, retryBaseNanos / SLOW_PRIMARY_DIVISOR + distanceNanos);
+        return Math.min(timing.timeoutNanos() / 2, timing.slowPrimaryNanos() + distanceNanos);
     }
 }

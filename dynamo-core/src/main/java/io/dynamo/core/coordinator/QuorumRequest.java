@@ -52,12 +52,6 @@ abstract class QuorumRequest extends CoordinatedRequest {
     /** A request is late after its timeout divided by this. The rest is for its hold, and for an update's write. */
     private static final int LATE_DIVISOR = 4;
 
-    /** Messages may be lost, so they are resent this many times per {@link #retryBaseNanos} (normally one second). */
-    static final int RESENDS = 4;
-    /** How long a nearby replica may be unresponsive before it is replaced. */
-    static final long FAILOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    /** The delay before resending to a replica that disagrees about the ring, to let both learn the latest one. */
-    private static final long STATE_MISMATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The longest wait for late answers: each waiting request holds its record in memory. */
     private static final long STRAGGLER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     /** How long late answers of nearby replicas are awaited after the result. */
@@ -91,7 +85,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
             @Nullable TraceRecorder recorder) {
         super(coordinator, store, timeoutNanos, recorder);
         this.quorum = quorum;
-        this.hold = new QuorumHold(coordinator, quorum, timeoutNanos, retryBaseNanos);
+        this.hold = new QuorumHold(coordinator, quorum, timing);
         this.calls = quorum.calls();
         this.backlogNanos = Math.min(timeoutNanos / SENDS_MIN, coordinator.backlogNanos());
         this.resendNanos = failoverNanos();
@@ -204,7 +198,7 @@ abstract class QuorumRequest extends CoordinatedRequest {
                     && !hasFailedStorage(call)) {
                 // The resend is due resendNanos after askedNanos, so subtract that from the delay.
                 call.resendIn(
-                        STATE_MISMATCH_DELAY_NANOS - resendNanos,
+                        RequestTiming.STATE_MISMATCH_DELAY_NANOS - resendNanos,
                         coordinator.runtime().nanoTime());
                 scheduleWake();
                 return;

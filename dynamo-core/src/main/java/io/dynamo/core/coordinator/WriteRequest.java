@@ -321,7 +321,7 @@ final class WriteRequest extends QuorumRequest {
     @Override
     long pollIntervalNanos() {
         boolean isWaiting = quorum.isJoint() && quorum.isMetIn(quorum.firstList()) && !quorum.isMet();
-        return isWaiting && localFailure == null ? retryBaseNanos / JOINING_TRIES : 0;
+        return isWaiting && localFailure == null ? timing.retryBaseNanos() / JOINING_TRIES : 0;
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.dynamo.core.handoff.HintQuota;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.metrics.NodeStats;
 import io.dynamo.core.node.NodeCore;
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.internal.operation.CallerTimeout;
 import io.dynamo.internal.runtime.NodeRuntime;
@@ -203,7 +204,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 .allMatch(other -> !(core.membership().peer(other.id()) instanceof PeerLink link)
                         || (link.incarnationId() == other.core.membership().incarnationId()
                                 && runtime().nanoTime() - link.lastAnswerNanos()
-                                        < PeerLink.HEARTBEAT_TIMEOUT_NANOS / 2));
+                                        < HeartbeatTiming.TIMEOUT_NANOS / 2));
     }
 
     public NodeRuntime runtime() {

@@ -4,6 +4,7 @@ import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
@@ -110,7 +111,7 @@ public final class DataDirectoryRegistry {
             undisputed.put(member, directory);
             return Decision.of(known.retired().isEmpty() ? Verdict.ACCEPTED : Verdict.DATA_LOST);
         }
-        lastHeartbeatNanos.values().removeIf(nanos -> nowNanos - nanos >= PeerLink.HEARTBEAT_TIMEOUT_NANOS);
+        lastHeartbeatNanos.values().removeIf(nanos -> nowNanos - nanos >= HeartbeatTiming.TIMEOUT_NANOS);
         if (mayHaveMissedHeartbeats.getAsBoolean() || rivals.stream().anyMatch(lastHeartbeatNanos::containsKey)) {
             return Decision.of(Verdict.refusedAfterLoss("node " + member
                     + " has a new data directory, but its previous one may still be in use: retrying; if"

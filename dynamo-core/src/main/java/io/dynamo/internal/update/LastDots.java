@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LastDots {
     private static final int KEYS_MAX = 1 << 16;
-    /** {@link Document#stamp} stays this far above the low watermark, before which changes are refused. */
-    private static final long ABOVE_LOW_WATERMARK_MILLIS = 30_000;
 
     /** The last dot of each key, in least-recently-used order. */
     private final Map<String, Dot> dots = new LinkedHashMap<>(16, 0.75f, true);
@@ -71,6 +69,6 @@ public final class LastDots {
 
     /** Returns the time at which a change would be stamped now. */
     static long nowMillis(Environment environment, long lowWatermarkMillis) {
-        return Math.max(environment.millis(), lowWatermarkMillis + ABOVE_LOW_WATERMARK_MILLIS);
+        return Math.max(environment.millis(), lowWatermarkMillis + Document.ABOVE_LOW_WATERMARK_MILLIS);
     }
 }
