@@ -16,8 +16,6 @@ import io.dynamo.spi.StorageException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether this node accepts the heartbeat of a member. The member must not have been removed, must have the
@@ -26,14 +24,13 @@ import org.slf4j.LoggerFactory;
  */
 final class HeartbeatPolicy {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HeartbeatPolicy.class);
-
     private final NodeSettings settings;
     private final List<Heartbeat.Setting> sharedSettings;
     private final DataDirectoryRegistry directories;
     private final DirectoryHighWaterMarks directoryHighWaterMarks;
     private final StaleDiskDetector staleDiskDetector;
     private final Supplier<ClusterState> clusterState;
+    private final BooleanSupplier mayHaveMissedHeartbeats;
 
     HeartbeatPolicy(
             NodeSettings settings,
@@ -41,7 +38,9 @@ final class HeartbeatPolicy {
             DataDirectoryRegistry directories,
             DirectoryHighWaterMarks directoryHighWaterMarks,
             StaleDiskDetector staleDiskDetector,
-            Supplier<ClusterState> clusterState) {
+            Supplier<ClusterState> clusterState,
+ BooleanSupplier mayHaveMissedHeartbeats) {
+        this.mayHaveMissedHeartbeats = mayHaveMissedHeartbeats;
         this.clusterState = clusterState;
         this.settings = settings;
         this.sharedSettings = sharedSettings;
@@ -53,15 +52,9 @@ final class HeartbeatPolicy {
     /**
      * Decides whether the sender of a heartbeat is accepted. May also switch its link to a new address.
      *
-     * @param mayHaveMissedHeartbeats whether this node may have missed heartbeats lately
+     * @param isCompared whether the purge numbers of the sender's incarnation have been compared with this node's
      */
-    Decision judge(PeerLink link, Heartbeat heartbeat, long nowNanos, BooleanSupplier mayHaveMissedHeartbeats) {
-        if (link.detectDuplicate(heartbeat.incarnationId(), nowNanos)) {
-            LOG.warn(
-                    "node {}: two processes run as node {}: stop one, and never start a copy of a data directory",
-                    settings.nodeId(),
-                    link);
-        }
+    Decision judge(PeerLink link, Heartbeat heartbeat, boolean isCompared, long nowNanos) {
         if (heartbeat.directory().length != DirectoryId.BYTES) {
             return Decision.of(Verdict.refused(
                     "its directory id has " + heartbeat.directory().length + " bytes instead of " + DirectoryId.BYTES));
@@ -89,7 +82,7 @@ final class HeartbeatPolicy {
             if (!decision.isOfKnownDirectory()) {
                 return decision;
             }
-            Verdict copyVerdict = checkNeitherIsStale(link, heartbeat);
+            Verdict copyVerdict = checkNeitherIsStale(link, heartbeat, isCompared);
             return copyVerdict.accepted() ? decision : Decision.of(copyVerdict);
         } catch (StorageException e) {
             return Decision.of(
@@ -98,11 +91,11 @@ final class HeartbeatPolicy {
     }
 
     /** Checks that neither node runs on an old copy of its directory, which would lack writes or tombstone purges. */
-    private Verdict checkNeitherIsStale(PeerLink link, Heartbeat heartbeat) {
+    private Verdict checkNeitherIsStale(PeerLink link, Heartbeat heartbeat, boolean isCompared) {
         if (directoryHighWaterMarks.isRolledBack(link.id(), heartbeat)) {
             return Verdict.rolledBack(
                     "node " + settings.nodeId() + " has seen a later state of the data directory of node " + link.id());
         }
-        return staleDiskDetector.comparePurgeNumbers(link, heartbeat);
+        return staleDiskDetector.comparePurgeNumbers(link, heartbeat, isCompared);
     }
 }

@@ -205,18 +205,4 @@ final class HeartbeatSender {
             sendToLinked(links, Collections.emptyMap());
         }
     }
-
-    /**
-     * Verifies a member's unknown data directory by replying with a heartbeat: the received heartbeat may be outdated,
-     * but the answer to ours cannot be. If such a reply is already pending, sends a refusal instead, so that two nodes
-     * do not exchange heartbeats forever.
-     */
-    void verifyDirectory(PeerLink link, Heartbeat heartbeat) {
-        if (link.getAndSetReplyPending(true)) {
-            String reason = "its data directory is new to node " + services.id() + ", which is checking it";
-            link.sendUnlinked(createAnswer(link, heartbeat, Verdict.refused(reason), /* isLinked= */ false));
-        } else {
-            link.sendUnlinked(create(link, /* isLinked= */ false));
-        }
-    }
 }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * other members can distinguish the two: the data is lost if any of them knows an earlier directory of this node.
  *
  * <p>Members report this in their answer ({@link Verdict}) to a heartbeat. Confined to the control {@link Lane}, except
- * {@link #notAcceptedBy} and {@link #isNodeIdInUse}.
+ * {@link #notAcceptedBy}.
  */
 public final class DataLossDetector {
 
@@ -70,25 +70,6 @@ public final class DataLossDetector {
                     member);
         }
         return recovery.markDataLost(ownPartitions());
-    }
-
-    /**
-     * Handles a refusal, which may report a loss of data. If both nodes have the same settings, the only reason left
-     * for such a refusal is that another process may still use this node's id.
-     */
-    public void onRefused(PeerLink member, Verdict theirs, boolean hasSameSettings) {
-        if (theirs.dataLost()) {
-            if (hasSameSettings) {
-                member.markOwnIdInUse();
-            }
-            storeReportedLoss(member.id(), theirs);
-        }
-    }
-
-    /** Returns whether no member accepts this node and one reports that its id is in use. */
-    public boolean isNodeIdInUse() {
-        return links.stream().noneMatch(link -> !link.isSelf() && link.isLinked())
-                && links.stream().anyMatch(PeerLink::isOwnIdInUse);
     }
 
     /** Returns the partitions for which this node is a primary replica in at least one store. */

@@ -143,20 +143,15 @@ public final class StaleDiskDetector {
         LOG.warn("node {}: could not store the state of its data directory: {}", services.id(), failure.getMessage());
     }
 
-    /** Returns whether a heartbeat carries its sender's purge numbers, or these have already been compared. */
-    public boolean hasPurgeNumbers(PeerLink member, Heartbeat heartbeat) {
-        return !heartbeat.state().isLinked() || member.isPurgeProgressCompared(heartbeat.incarnationId());
-    }
-
     /** Compares the purge numbers of a member with this node's, and decides whether the two may link. */
-    public Verdict comparePurgeNumbers(PeerLink member, Heartbeat heartbeat) {
-        if (!hasPurgeNumbers(member, heartbeat)) {
+    public Verdict comparePurgeNumbers(PeerLink member, Heartbeat heartbeat, boolean isCompared) {
+        if (heartbeat.state().isLinked() && !isCompared) {
             return Verdict.refused("waiting for its purge progress");
         }
         List<PurgeProgress> theirs = heartbeat.state().progress();
         theirs.forEach(one -> purges.recordCommit(one.partition(), one.committed()));
         // A node that adopts must also match the member's votes, because those rounds may still commit.
-        boolean needsVotes = mayAdopt() && !member.isPurgeProgressCompared(heartbeat.incarnationId());
+        boolean needsVotes = mayAdopt() && !isCompared;
         if (lacksRound(theirs, needsVotes ? PurgeProgress::voted : PurgeProgress::committed)) {
             return LACKS_PURGES;
         }
@@ -164,7 +159,6 @@ public final class StaleDiskDetector {
         if (!heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs)) {
             return Verdict.refused("the data directory of node " + member + MEMBER_LACKS_PURGES);
         }
-        member.markPurgeProgressCompared(heartbeat.incarnationId());
         return Verdict.ACCEPTED;
     }
 
@@ -183,7 +177,7 @@ public final class StaleDiskDetector {
     }
 
     /** Adopts a member's purge numbers, or stops the node. The member's next heartbeat retries an unfinished step. */
-    public void adoptOrRefuse(PeerLink member, Heartbeat heartbeat) {
+    public void adoptOrRefuse(Heartbeat heartbeat, Runnable adopted) {
         boolean hasMissedPurge = !isNew && lacksRound(heartbeat.state().progress(), PurgeProgress::committed);
         if (hasMissedPurge && !mayAdopt()) {
             services.meta().sync(MetaKey.REFUSED_SNAPSHOT.put(new byte[0]), () -> {}, this::logNotStored);
@@ -194,7 +188,7 @@ public final class StaleDiskDetector {
             }
             // Adopt only once the need to recover is on disk. Otherwise, after a crash, nothing would reveal it.
             if (recovery.isStored()) {
-                adopt(heartbeat.state().progress(), () -> member.markPurgeProgressCompared(heartbeat.incarnationId()));
+                adopt(heartbeat.state().progress(), adopted);
             }
         }
     }

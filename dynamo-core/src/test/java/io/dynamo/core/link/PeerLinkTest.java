@@ -35,6 +35,8 @@ class PeerLinkTest {
             "b",
             new Address("test", 1));
 
+    private final DuplicateDetector duplicates = new DuplicateDetector();
+
     private static Heartbeat heartbeat(long incarnationId, long second) {
         return new Heartbeat(
                 "dynamo",
@@ -63,7 +65,7 @@ class PeerLinkTest {
         int told = 0;
         for (long second = 1; second < 10; second++) {
             link.recordHeartbeat(heartbeat(1, second), second * SECOND);
-            told += link.detectDuplicate(2, second * SECOND) ? 1 : 0;
+            told += duplicates.detect(link, 2, second * SECOND) ? 1 : 0;
         }
         assertThat(told).isEqualTo(1);
     }
@@ -73,9 +75,9 @@ class PeerLinkTest {
         link.link(heartbeat(1, 0), 0);
         link.recordHeartbeat(heartbeat(1, 1), SECOND);
         for (long second = 1; second < 10; second++) {
-            assertThat(link.detectDuplicate(2, second * SECOND)).isFalse();
+            assertThat(duplicates.detect(link, 2, second * SECOND)).isFalse();
         }
         link.link(heartbeat(2, 10), 10 * SECOND);
-        assertThat(link.detectDuplicate(2, 20 * SECOND)).isFalse();
+        assertThat(duplicates.detect(link, 2, 20 * SECOND)).isFalse();
     }
 }
