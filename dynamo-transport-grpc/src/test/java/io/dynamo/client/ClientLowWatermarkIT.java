@@ -24,7 +24,7 @@ class ClientLowWatermarkIT {
         try (Clusters nodes = Clusters.open(1);
                 DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
             LowWatermark lowWatermark =
-                    ((EmbeddedNode) nodes.cluster().node("a")).core().lowWatermark();
+                    ((EmbeddedNode) nodes.cluster().node("a")).core().services().lowWatermark();
             long ahead = Instant.now().plus(Duration.ofHours(1)).toEpochMilli();
             Store<Document> store = client.store("likes", Document.CODEC, Document.RECONCILER);
             Document grown = Document.EMPTY;

@@ -137,9 +137,9 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Own
         List<Peer> peers = hasLeft || state.phase() == ClusterState.Phase.STABLE
                 ? List.of()
                 : core.membership().peers();
-        Predicate<Peer> isDown = peer -> !peer.isLinked() || core.hasFailedStorage(peer);
+        Predicate<Peer> isDown = peer -> !peer.isLinked() || core.nodeHealth().hasFailedStorage(peer);
         Predicate<Peer> holdsUp = peers.stream().noneMatch(isDown)
-                ? peer -> peer.isSelf() ? core.isCatchingUp() : peer.isCatchingUp()
+                ? peer -> peer.isSelf() ? core.nodeHealth().isCatchingUp() : peer.isCatchingUp()
                 : isDown;
         return peers.stream().filter(holdsUp).map(Peer::id).toList();
     }
@@ -268,7 +268,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Own
                 .thenApply(state -> {
                     if (isForced && change instanceof MembershipChange) {
                         Consequences accepted = Objects.requireNonNull(proposed.get());
-                        core.recordForcedChange(accepted.sentences(), accepted.lostPartitions());
+                        core.services().stats().recordForcedChange(core.id(), accepted.sentences(), accepted.lostPartitions());
                     }
                     return state;
                 });
@@ -347,7 +347,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Own
         Peer member = change.kind() == MembershipChange.Kind.REPLACE
                 ? core.membership().peer(change.node())
                 : null;
-        return member != null && member.isLinked() && core.hasFailedStorage(member);
+        return member != null && member.isLinked() && core.nodeHealth().hasFailedStorage(member);
     }
 
     /** Returns whether a change replaces a member, and the other members are too few for W without its successor. */
@@ -530,7 +530,7 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Own
         int copying = peer == null
                 ? 0
                 : peer.isSelf()
-                        ? core.recovery().map(RecoveryProgress::getPartitions).orElse(0)
+                        ? core.nodeHealth().recoveryProgress().map(RecoveryProgress::getPartitions).orElse(0)
                         : peer.partitionsToCopy();
         String address = member.awaitsFirstStart() ? "" : member.address().toString();
         return new Member(

@@ -55,7 +55,7 @@ public final class EmbeddedInspector implements StagingInspector {
     @Override
     public Placement placement() {
         RoutingTable routing = core.routing();
-        List<String> assigned = IntStream.range(0, core.partitions())
+        List<String> assigned = IntStream.range(0, core.services().partitions())
                 .mapToObj(partition -> routing.preferenceList(partition)[0].id())
                 .toList();
         return new Placement(core.membership().state().currentIds(), assigned);
@@ -65,7 +65,7 @@ public final class EmbeddedInspector implements StagingInspector {
     public CompletionStage<LocalRecord> record(String store, String key) {
         Stores.checkName(store);
         Objects.requireNonNull(key, "key");
-        StoredKey placed = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.partitions());
+        StoredKey placed = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.services().partitions());
         return onCallbackThread(
                 core.read(placed.partition(), data -> data.replica().localRecord(placed)));
     }
@@ -75,7 +75,7 @@ public final class EmbeddedInspector implements StagingInspector {
         Stores.checkName(store);
         RoutingTable routing = core.routing();
         CompletableFuture<List<Root>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (int partition = 0; partition < core.partitions(); partition++) {
+        for (int partition = 0; partition < core.services().partitions(); partition++) {
             if (Arrays.stream(routing.preferenceList(partition))
                     .limit(routing.quorum(store).n())
                     .anyMatch(Peer::isSelf)) {
@@ -155,9 +155,9 @@ public final class EmbeddedInspector implements StagingInspector {
     }
 
     void checkPartition(int partition) {
-        if (partition < 0 || partition >= core.partitions()) {
+        if (partition < 0 || partition >= core.services().partitions()) {
             throw new IllegalArgumentException(
-                    "partition = " + partition + "; allowed: 0 to " + (core.partitions() - 1));
+                    "partition = " + partition + "; allowed: 0 to " + (core.services().partitions() - 1));
         }
     }
 
@@ -241,7 +241,7 @@ public final class EmbeddedInspector implements StagingInspector {
         Stores.checkName(store);
         Objects.requireNonNull(key, "key");
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        StoredKey placed = StoredKey.of(store, bytes, core.partitions());
+        StoredKey placed = StoredKey.of(store, bytes, core.services().partitions());
         Peer[] peers = core.routing().preferenceList(placed.partition());
         return new PlacedKey(
                 HexFormat.of().toHexDigits(Ring.position(bytes)),

@@ -81,11 +81,11 @@ final class StatusCollector {
         Membership membership = members.get();
         ClusterStatus.Builder status = Diagnosis.diagnose(membership, nodes, shortfalls(nodes, membership.quorums()))
                 .setNode(core.id())
-                .setMembership(MembershipMapper.toProto(membership, core.ringDigest()));
+                .setMembership(MembershipMapper.toProto(membership, core.membership().ringDigest()));
         // A member with failed storage cannot store a new cluster state, so it rejects requests that are sent under
         // that state. It then has no report for Diagnosis to check, so its problem is added here, as the first one.
         Arrays.stream(core.routing().members())
-                .filter(peer -> peer.isLinked() && core.hasFailedStorage(peer) && !answers.containsKey(peer.id()))
+                .filter(peer -> peer.isLinked() && core.nodeHealth().hasFailedStorage(peer) && !answers.containsKey(peer.id()))
                 .forEach(peer -> status.addProblemsBuilder(0)
                         .setDescription(peer.id() + " refuses writes: its disk hangs or has failed.")
                         .setAdvice("Repair its disk and restart it. If the disk is lost, stop the node, and start it "
@@ -114,7 +114,7 @@ final class StatusCollector {
                 .sorted()
                 .toArray()) {
             SortedMap<Integer, List<Integer>> byCopies = new TreeMap<>();
-            for (int partition = 0; partition < core.partitions(); partition++) {
+            for (int partition = 0; partition < core.services().partitions(); partition++) {
                 int copies = 0;
                 for (Peer primary : Arrays.copyOf(routing.preferenceList(partition), n)) {
                     Set<Integer> lacking = recoveringByLiveNode.get(primary.id()); // null if it is not live
@@ -144,7 +144,7 @@ final class StatusCollector {
                     .forEach(up -> free.put(up.id(), Long.MAX_VALUE));
             answers.forEach((id, answer) -> free.put(id, answer.getStatus().getFreeBytes()));
             Arrays.stream(core.routing().members())
-                    .filter(core::hasFailedStorage)
+                    .filter(core.nodeHealth()::hasFailedStorage)
                     .forEach(failed -> free.remove(failed.id()));
             return free;
         });

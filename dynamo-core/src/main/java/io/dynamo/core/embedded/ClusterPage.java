@@ -77,7 +77,7 @@ final class ClusterPage {
         this.plan = plan;
         this.startNanos = node.runtime().nanoTime();
         boolean isGroup = KeyGroups.of(prefix) != null;
-        int partitions = isGroup ? 1 : node.partitions();
+        int partitions = isGroup ? 1 : node.services().partitions();
         // A new scan is slice 0 of 1, with a window of 0. It counts the partitions before that of the key 'after' as
         // finished, so that it skips them.
         this.start = position.length > 0
@@ -103,7 +103,7 @@ final class ClusterPage {
 
     /** Requests one part. {@code shareBytes} limits the size of a read-ahead; other reads pass {@code NO_SHARE}. */
     private CompletableFuture<PartitionPage> scan(int partition, byte[] after, int shareBytes) {
-        return node.scan(new ScanRequest(store, partition, prefix, after, detail, shareBytes), plan);
+        return node.requests().scan(new ScanRequest(store, partition, prefix, after, detail, shareBytes), plan);
     }
 
     /**
@@ -155,6 +155,6 @@ final class ClusterPage {
     }
 
     private int partitionOf(byte[] key) {
-        return Ring.partition(Ring.position(key), node.partitions());
+        return Ring.partition(Ring.position(key), node.services().partitions());
     }
 }

@@ -33,7 +33,7 @@ public final class CoreNodeProvider implements NodeProvider {
                         node,
                         node.runtime(),
                         cluster.readyTimeout(),
-                        node.core().memberStatuses().size() - 1);
+                        node.core().nodeHealth().members().size() - 1);
             } else {
                 Readiness.awaitAllLinks(node, node.runtime(), cluster.readyTimeout());
             }

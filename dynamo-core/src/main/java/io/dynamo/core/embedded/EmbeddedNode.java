@@ -59,7 +59,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
         this.tokens = new ContextTokens(
                 core.cluster(), core.membership().state().clusterIdentity().tokenKey());
-        this.stores = new Stores(core.runtime(), core.limit(), core.clock()::millis, LOG::warn, this::open);
+        this.stores = new Stores(core.runtime(), core.limit(), core.services().clock()::millis, LOG::warn, this::open);
         this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers), stores);
     }
 
@@ -83,7 +83,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     /** Opens a store for the local application. Fails if its settings contradict the cluster's definition of it. */
     private ByteStore open(String name, StoreMode mode) {
-        core.stores()
+        core.services().stores()
                 .contradiction(name, core.membership().state().latestPlacement())
                 .ifPresent(reason -> {
                     throw new IllegalArgumentException(reason);
@@ -116,7 +116,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
         core.settings().requireStore(name);
-        boolean isLww = core.stores()
+        boolean isLww = core.services().stores()
                         .of(name)
                         .orElse(core.settings().store(name).definition())
                         .mode()
@@ -144,7 +144,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
     @Override
     public EventSubscription listen(Consumer<NodeEvent> listener) {
         Objects.requireNonNull(listener, "listener");
-        return new EmbeddedSubscription(core, core.events().listen(listener));
+        return new EmbeddedSubscription(core, core.services().events().listen(listener));
     }
 
     @Override
@@ -174,7 +174,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     /** Returns the statistics of the storage engine, by names such as {@code entries.estimated}. */
     public Map<String, Long> storageStats() {
-        return core.engine().statistics();
+        return core.services().engine().statistics();
     }
 
     /** Returns whether the other members refuse this node because another node with its id may still run. */

@@ -26,6 +26,7 @@ import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
@@ -77,6 +78,7 @@ final class NodeByteStore implements ByteStore {
     private static final int STORED_KEY_BYTES_MAX = 32 << 10;
 
     private final NodeCore node;
+    private final NodeServices services;
     private final NodeSettings settings;
     private final String store;
     private final ContextTokens tokens;
@@ -90,6 +92,7 @@ final class NodeByteStore implements ByteStore {
     /** {@code expected} is the conflict mode that the caller needs (siblings or LWW), or {@code UNDECIDED} for any. */
     NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens, boolean isForClient) {
         this.node = node;
+        this.services = node.services();
         this.settings = node.settings();
         this.store = store;
         this.tokens = tokens;
@@ -98,10 +101,10 @@ final class NodeByteStore implements ByteStore {
         this.sessions = new SessionTokens(
                 settings,
                 tokens,
-                node.clock()::millis,
-                node.services().incarnations().knownIncarnations());
+                services.clock()::millis,
+                services.incarnations().knownIncarnations());
         this.expectedMode = expected;
-        this.openedGeneration = node.stores().generation(store);
+        this.openedGeneration = services.stores().generation(store);
         this.defaultExpiry = new Expiry(
                 settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), /* atMillis= */ 0);
         checkMode();
@@ -110,13 +113,13 @@ final class NodeByteStore implements ByteStore {
     /** Checks the mode, and defines the store if it is new. Runs per request: another node may have redefined it. */
     private void checkMode() {
         if (expectedMode != StoreMode.UNDECIDED) {
-            node.stores().ensureDefined(store, expectedMode);
+            services.stores().ensureDefined(store, expectedMode);
         }
     }
 
     @Override
     public String reconciler() {
-        return node.stores().ignoredReconciler(store).isPresent()
+        return services.stores().ignoredReconciler(store).isPresent()
                 ? ""
                 : settings.store(store).reconciler().orElse("");
     }
@@ -133,7 +136,7 @@ final class NodeByteStore implements ByteStore {
 
     @Override
     public void declareDocuments() {
-        node.stores().declareDocuments(store);
+        services.stores().declareDocuments(store);
     }
 
     @Override
@@ -155,7 +158,7 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Siblings> getAnnounced(
             String key, Context announced, RequestOptions options, long leftNanos) {
         byte[] keyBytes = encodeKey(key);
-        String scope = scope(store, node.stores().generation(store));
+        String scope = scope(store, services.stores().generation(store));
         ContextTokens.Seen change = tokens.verify(announced, scope, keyBytes);
         Context seen = options.session().isNone() ? change : SessionTokens.unwrap(options.session(), false);
         Context session = joinedSession(scope, keyBytes, tokens.verify(seen, scope, keyBytes), change.causal());
@@ -165,11 +168,11 @@ final class NodeByteStore implements ByteStore {
     private CompletableFuture<Siblings> read(String key, Context token, RequestOptions options, long leftNanos) {
         byte[] keyBytes = encodeKey(key);
         checkMode();
-        long generation = node.stores().generation(store);
+        long generation = services.stores().generation(store);
         SessionGuarantee session =
                 token.isNone() ? SessionGuarantee.NONE : sessions.guaranteeOf(token, store, generation, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
-        return convertResult(node.get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
+        return convertResult(node.requests().get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
     }
 
     /** Reads a key from every member, not just a quorum, which shows what CRDT metadata is safe to drop. */
@@ -177,11 +180,11 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
         byte[] keyBytes = encodeKey(key);
         checkMode();
-        long generation = node.stores().generation(store);
-        long beforeMillis = node.lowWatermark().completeMillis();
+        long generation = services.stores().generation(store);
+        long beforeMillis = services.lowWatermark().completeMillis();
         return convertResult(
-                node.getFromAll(store, keyBytes, leftNanos).whenComplete((read, failure) -> {
-                    node.lowWatermark().countRead(failure != null);
+                node.requests().getFromAll(store, keyBytes, leftNanos).whenComplete((read, failure) -> {
+                    services.lowWatermark().countRead(failure != null);
                     node.membership().advanceLowWatermark();
                 }),
                 read -> new CompleteRead(siblings(generation, keyBytes, read), beforeMillis),
@@ -192,7 +195,7 @@ final class NodeByteStore implements ByteStore {
     private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
         VersionSet visible = mode() == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
         List<Sibling> values = new ArrayList<>(1);
-        long nowMillis = node.clock().earliestMillis();
+        long nowMillis = services.clock().earliestMillis();
         Observed observed = Observed.of(visible, read.set().highestTimestamp(), nowMillis);
         long expiryMillis = observed.endMillis();
         VersionSet unexpired = visible.asOf(nowMillis);
@@ -214,7 +217,7 @@ final class NodeByteStore implements ByteStore {
                 read.sessionExpired(),
                 read.answered(),
                 read.trace(),
-                node.lowWatermark().writersMillis(),
+                services.lowWatermark().writersMillis(),
                 visible.tombstoneMetadataSeenBy(visible.context()));
     }
 
@@ -235,17 +238,17 @@ final class NodeByteStore implements ByteStore {
     }
 
     private StoreMode mode() {
-        return expectedMode == StoreMode.UNDECIDED ? node.stores().of(store).mode() : expectedMode;
+        return expectedMode == StoreMode.UNDECIDED ? services.stores().of(store).mode() : expectedMode;
     }
 
     /** Waits until a key has versions that {@code seen} lacks. Returns a session for reading them, or {@code seen}. */
     @Override
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
         byte[] keyBytes = encodeKey(key);
-        String scope = scope(store, node.stores().generation(store));
+        String scope = scope(store, services.stores().generation(store));
         ContextTokens.Seen known = tokens.verify(SessionTokens.unwrap(seen, /* isWrite= */ false), scope, keyBytes);
         CompletableFuture<CausalContext> longPoll =
-                node.awaitChange(store, keyBytes, known.causal(), nanos, isForClient);
+                node.requests().awaitChange(store, keyBytes, known.causal(), nanos, isForClient);
         return Failures.cancelling(
                 longPoll,
                 longPoll.thenApply(newer -> newer.isEmpty() ? seen : joinedSession(scope, keyBytes, known, newer)));
@@ -256,7 +259,7 @@ final class NodeByteStore implements ByteStore {
         // A read waits for a session's writes only if its timestamp is recent, so normally use the current time. But if
         // the primary lacks writes that the watch has seen, they may be gone for good, so keep the old timestamp.
         long timestamp =
-                announced.covers(known.causal()) ? HybridClock.at(node.clock().micros()) : known.highestTimestamp();
+                announced.covers(known.causal()) ? HybridClock.at(services.clock().micros()) : known.highestTimestamp();
         return tokens.context(scope, key, announced.join(known.causal()), timestamp);
     }
 
@@ -267,8 +270,8 @@ final class NodeByteStore implements ByteStore {
             throw new IllegalArgumentException("prefix '" + prefix + "' must begin with a group, such as {room-7}");
         }
         sessions.checkSupported(store);
-        String scope = scope(store, node.stores().generation(store));
-        var longPoll = node.awaitGroup(node.storedKeyOf(store, encodeKey(prefix)), rank, cursor, nanos, isForClient);
+        String scope = scope(store, services.stores().generation(store));
+        var longPoll = node.requests().awaitGroup(services.storedKeyOf(store, encodeKey(prefix)), rank, cursor, nanos, isForClient);
         return Failures.cancelling(longPoll, longPoll.thenApply(page -> {
             Map<String, Context> contexts = new LinkedHashMap<>();
             for (GroupChangesResponse.Change change : page.changes()) {
@@ -286,7 +289,7 @@ final class NodeByteStore implements ByteStore {
                 || write.seen().isNone()) {
             return send(key, write, options, leftNanos);
         }
-        ContextTokens.Seen seen = verify(write, node.stores().generation(store), encodeKey(key));
+        ContextTokens.Seen seen = verify(write, services.stores().generation(store), encodeKey(key));
         Write delete = write.after(seen);
         if (!seen.hasDocument()) {
             return send(key, delete, options, leftNanos);
@@ -315,14 +318,14 @@ final class NodeByteStore implements ByteStore {
         byte[] keyBytes = encodeKey(key, write);
         WritePlan plan = resolver.write(options, leftNanos, write.isRemoval());
         checkWrite(key, write);
-        long generation = node.stores().generation(store);
+        long generation = services.stores().generation(store);
         WriteCommand command = command(generation, keyBytes, write, options);
-        node.stores().ensureDefined(store, expectedMode);
-        CompletableFuture<CoordinatedWrite> sent = node.put(store, generation, keyBytes, command, plan);
+        services.stores().ensureDefined(store, expectedMode);
+        CompletableFuture<CoordinatedWrite> sent = node.requests().put(store, generation, keyBytes, command, plan);
         return convertResult(sent, done -> writeResult(generation, keyBytes, command, done), () -> {
             // A generated write id is normally not stored. But a caller that gives up learns it, and may retry with it.
             if (command.attempt() == Attempt.ANONYMOUS) {
-                node.rememberWriteId(store, keyBytes, command.id(), sent);
+                node.requests().rememberWriteId(store, keyBytes, command.id(), sent);
             }
         });
     }
@@ -362,7 +365,7 @@ final class NodeByteStore implements ByteStore {
      * winner from a wrong clock may have been replaced by any timestamp (ADR 0036).
      */
     private long precedenceBelow(Observed observed) {
-        long trustedMillis = node.clock().millis() + skewMillis();
+        long trustedMillis = services.clock().millis() + skewMillis();
         return HybridClock.millis(observed.precedence()) > trustedMillis ? 1 : Math.max(1, observed.precedence() - 1);
     }
 
@@ -370,10 +373,10 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<List<Optional<Head>>> readBatch(
             List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
         List<StoredKey> placed = keys.stream()
-                .map(key -> node.storedKeyOf(store, encodeKey(key)))
+                .map(key -> services.storedKeyOf(store, encodeKey(key)))
                 .toList();
         checkMode();
-        long generation = node.stores().generation(store);
+        long generation = services.stores().generation(store);
         return node.batches()
                 .read(store, placed, withValues, resolver.read(options, leftNanos, SessionGuarantee.NONE))
                 .thenApply(found -> IntStream.range(0, keys.size())
@@ -389,14 +392,14 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
         WritePlan plan = resolver.write(options, leftNanos);
-        long generation = node.stores().generation(store);
+        long generation = services.stores().generation(store);
         List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>();
         for (Put put : puts) {
             byte[] key = encodeKey(put.key(), put.write());
             checkWrite(put.key(), put.write());
-            commands.add(Map.entry(node.storedKeyOf(store, key), command(generation, key, put.write(), options)));
+            commands.add(Map.entry(services.storedKeyOf(store, key), command(generation, key, put.write(), options)));
         }
-        node.stores().ensureDefined(store, expectedMode);
+        services.stores().ensureDefined(store, expectedMode);
         return node.batches().write(store, generation, commands, plan);
     }
 
@@ -412,7 +415,7 @@ final class NodeByteStore implements ByteStore {
         if (write.attempt() == Attempt.ANONYMOUS) {
             return;
         }
-        long age = node.clock().millis() - write.id().epochMillis();
+        long age = services.clock().millis() - write.id().epochMillis();
         long retentionMillis = settings.requests().idTtl().toMillis();
         long skewMillis = skewMillis();
         // An old retry is not refused here: the coordinator may still know its first attempt, and return that result.
@@ -472,7 +475,7 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
         checkMode();
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
-        long generation = node.stores().generation(store);
+        long generation = services.stores().generation(store);
         return convertResult(
                 new ClusterPage(node, store, encodeKey(prefix), Detail.VALUES, plan, page, encodeKey(options.after()))
                         .read(),

@@ -75,7 +75,7 @@ final class RequestOptionResolver {
         int pw = replicaCount("pw", 0, options.pw(), storeDefaults.pw(), n, members);
         Integer synced = options.durable();
         int durable = replicaCount("durable", 0, synced, storeDefaults.durable(), n, members);
-        if (synced != null && durable > 0 && node.engine().isInMemory()) {
+        if (synced != null && durable > 0 && node.services().engine().isInMemory()) {
             throw new IllegalArgumentException(
                     "option durable = " + durable + " for store " + store
                             + " cannot be met: this node keeps its data in memory; allowed: 0, or a storage.engine with a disk");

@@ -53,7 +53,7 @@ record TokenDelete(NodeCore node, Write delete, Seen seen) {
     }
 
     private Write clearing(Document document) {
-        long lowWatermarkMillis = node.lowWatermark().writersMillis();
+        long lowWatermarkMillis = node.services().lowWatermark().writersMillis();
         // Attempts share their id. Those that make different changes must not share an actor.
         long variant = (lowWatermarkMillis << Integer.SIZE) ^ document.hashCode();
         WriteId stamp = new WriteId(delete.id().epochMillis(), delete.id().random() ^ variant);

@@ -1,10 +1,6 @@
 package io.dynamo.core.node;
 
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Iterator;
 import io.dynamo.core.coordinator.Batch;
-import io.dynamo.api.Outcome;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.ReadPlan;
@@ -12,6 +8,7 @@ import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.peer.Caller;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.Message;
@@ -25,12 +22,14 @@ import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Scatter;
 import io.dynamo.spi.ByteStore.Fate;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -38,11 +37,13 @@ import java.util.function.Function;
  * batches both as their coordinator and as a replica. Thread-safe.
  */
 public final class BatchDispatcher {
-    private final NodeCore node;
+    private final NodeServices services;
+    private final LocalRequests requests;
     private final NodeLanes lanes;
 
-    BatchDispatcher(NodeCore node, NodeLanes lanes) {
-        this.node = node;
+    BatchDispatcher(NodeServices services, LocalRequests requests, NodeLanes lanes) {
+        this.services = services;
+        this.requests = requests;
         this.lanes = lanes;
     }
 
@@ -52,11 +53,11 @@ public final class BatchDispatcher {
         return byLane(
                 keys,
                 key -> key,
-                (lane, part, share) -> node.runOn(
+                (lane, part, share) -> requests.runOn(
                         lane,
                         plan.timeoutNanos(),
                         plan.isForClient(),
-                        Outcome.NOT_APPLIED,
+                        /* isWrite= */ false,
                         result -> lane.coordinator()
                                 .readBatch(lane.services().policy(store), part, withValues, plan, share, result)),
                 failure -> Optional.empty());
@@ -68,17 +69,17 @@ public final class BatchDispatcher {
      */
     public CompletableFuture<List<Fate>> write(
             String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {
-        long deadlineNanos = node.runtime().nanoTime() + plan.timeoutNanos();
+        long deadlineNanos = services.runtime().nanoTime() + plan.timeoutNanos();
         return byLane(
                 puts,
                 Map.Entry::getKey,
-                (lane, part, share) -> node.runOn(
+                (lane, part, share) -> requests.runOn(
                         lane,
-                        deadlineNanos - node.runtime().nanoTime(),
+                        deadlineNanos - services.runtime().nanoTime(),
                         plan.isForClient(),
-                        Outcome.UNKNOWN,
+                        /* isWrite= */ true,
                         result -> {
-                            if (node.isDropped(store, generation)) {
+                            if (requests.isDropped(store, generation)) {
                                 result.completeExceptionally(Coordinator.dropped(store));
                             } else {
                                 lane.coordinator().writeBatch(lane.services().policy(store), part, plan, share, result);
@@ -88,11 +89,11 @@ public final class BatchDispatcher {
     }
 
     /** Serves the entries of another node's batch on their lanes, and replies with one confirmation per entry. */
-    void serve(Caller caller, Envelope envelope, BatchReplicaRequest batch) {
+    void serve(InboundMessages inbound, Caller caller, Envelope envelope, BatchReplicaRequest batch) {
         List<StoredKey> keys;
         try {
             keys = batch.entries().stream()
-                    .map(entry -> node.storedKeyOf(batch.store(), entry.key()))
+                    .map(entry -> services.storedKeyOf(batch.store(), entry.key()))
                     .toList();
         } catch (IllegalArgumentException e) {
             return;
@@ -103,22 +104,24 @@ public final class BatchDispatcher {
                     .computeIfAbsent(laneOf(keys.get(i).partition()), lane -> new ArrayList<>())
                     .add(i);
         }
-        Serving serving = new Serving(caller, envelope, batch, keys);
+        Serving serving = new Serving(inbound, caller, envelope, batch, keys);
         indexesByLane.forEach((number, indexes) -> serving.offer(lanes.all().get(number), indexes));
     }
 
     /** Passes each entry to the handler of single requests, so that merging, recovery and watches exist once. */
     private final class Serving {
+        private final InboundMessages inbound;
         private final Caller caller;
         private final Envelope envelope;
         private final BatchReplicaRequest batch;
         private final List<StoredKey> keys;
-        private final long arrivedNanos = node.runtime().nanoTime();
+        private final long arrivedNanos = services.runtime().nanoTime();
         // Each lane sets its own elements, and the counter publishes them.
         private final Boolean[] confirmed;
         private final AtomicInteger unanswered;
 
-        Serving(Caller caller, Envelope envelope, BatchReplicaRequest batch, List<StoredKey> keys) {
+        Serving(InboundMessages inbound, Caller caller, Envelope envelope, BatchReplicaRequest batch, List<StoredKey> keys) {
+            this.inbound = inbound;
             this.caller = caller;
             this.envelope = envelope;
             this.batch = batch;
@@ -133,7 +136,7 @@ public final class BatchDispatcher {
             Iterator<Runnable> steps = indexes.stream()
                     .<Runnable>map(index -> () -> serve(lane, index))
                     .iterator();
-            node.offer(
+            inbound.offer(
                     lane,
                     callerWith(refusal -> indexes.forEach(index -> answer(index, refusal))),
                     new BatchReplicaRequest(batch.store(), batch.isWrite(), batch.sync(), entries),
@@ -146,7 +149,7 @@ public final class BatchDispatcher {
                     ? new PutReplicaRequest(
                             batch.store(), entry.key(), entry.set(), batch.sync(), entry.truncated(), List.of())
                     : new GetReplicaRequest(batch.store(), entry.key());
-            node.serve(lane, callerWith(response -> answer(index, response)), envelope, keys.get(index), single, arrivedNanos);
+            inbound.serve(lane, callerWith(response -> answer(index, response)), envelope, keys.get(index), single, arrivedNanos);
         }
 
         private Caller callerWith(Consumer<Message.Response> responses) {

@@ -150,7 +150,7 @@ final class ConvergencePhase {
 
     private String problem(String id) {
         NodeCore core = cluster.core(id);
-        return core == null ? "down" : core.health().problem() + " " + core.recovery();
+        return core == null ? "down" : core.health().problem() + " " + core.nodeHealth().recoveryProgress();
     }
 
     /** The checks below rely on the configured N. */
@@ -204,7 +204,7 @@ final class ConvergencePhase {
 
     private boolean isRecovering(String id) {
         NodeCore core = cluster.core(id);
-        return core == null || core.recovery().isPresent();
+        return core == null || core.nodeHealth().recoveryProgress().isPresent();
     }
 
     /** Waits until all hints and missed writes are delivered. */
@@ -338,7 +338,7 @@ final class ConvergencePhase {
             return null;
         }
         CompletableFuture<CoordinatedRead> future =
-                core.get(Disks.storeOf(key), Disks.keyOf(key).getBytes(StandardCharsets.UTF_8), readPlan);
+                core.requests().get(Disks.storeOf(key), Disks.keyOf(key).getBytes(StandardCharsets.UTF_8), readPlan);
         try {
             return cluster.await(future, MAX_WAIT).set();
         } catch (RuntimeException e) {

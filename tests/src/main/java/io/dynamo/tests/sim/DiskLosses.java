@@ -143,7 +143,7 @@ final class DiskLosses {
     }
 
     private boolean reportsRecovery(NodeCore core) {
-        return core.recovery().isEmpty();
+        return core.nodeHealth().recoveryProgress().isEmpty();
     }
 
     /**

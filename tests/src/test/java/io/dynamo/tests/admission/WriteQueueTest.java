@@ -74,7 +74,7 @@ class WriteQueueTest {
             assertThatExceptionOfType(OverloadedException.class)
                     .isThrownBy(() -> cluster.text("a").put("other", "v", Context.none()));
             assertThat(cluster.node("a").health().live()).isTrue();
-            assertThat(cluster.core("a").storageProblem()).isEmpty();
+            assertThat(cluster.core("a").nodeHealth().storageProblem()).isEmpty();
         }
     }
 }

@@ -82,7 +82,7 @@ class RestoreDrillClientIT {
 
     private long distinctRingDigests() {
         return nodes.stream()
-                .map(node -> ((EmbeddedNode) node).core().ringDigest())
+                .map(node -> ((EmbeddedNode) node).core().membership().ringDigest())
                 .distinct()
                 .count();
     }

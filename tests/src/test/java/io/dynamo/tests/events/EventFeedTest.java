@@ -89,8 +89,8 @@ class EventFeedTest {
         assertThat(all(fetch(1), RequestDone.class))
                 .extracting(RequestDone::key)
                 .containsExactly("k");
-        StoredKey other = cluster.core("b").storedKeyOf("notes", TestCluster.TEXT.encode("other"));
-        assertThat(cluster.core("b").events().isTraced(other)).isFalse();
+        StoredKey other = cluster.core("b").services().storedKeyOf("notes", TestCluster.TEXT.encode("other"));
+        assertThat(cluster.core("b").services().events().isTraced(other)).isFalse();
     }
 
     @Test
@@ -130,7 +130,7 @@ class EventFeedTest {
 
         cluster.time.run(Duration.ofSeconds(11));
 
-        assertThat(cluster.core("b").events().hasSubscriber(RequestDone.class)).isFalse();
+        assertThat(cluster.core("b").services().events().hasSubscriber(RequestDone.class)).isFalse();
         assertThat(fetch(1).getNumber()).as("a new feed").isEqualTo(1);
     }
 
@@ -148,7 +148,7 @@ class EventFeedTest {
         fetch(0);
         List<String> path = List.of("notes/root", "wages/root", "wages/3");
         cluster.core("b")
-                .events()
+                .services().events()
                 .emit(ReplicasCompared.class, (node, at) -> new ReplicasCompared(node, at, 0, "c", 1, path, 1));
 
         assertThat(all(fetch(1), ReplicasCompared.class))

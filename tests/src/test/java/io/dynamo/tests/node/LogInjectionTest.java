@@ -70,7 +70,7 @@ class LogInjectionTest {
 
     @Test
     void eventListener_whoseExceptionQuotesTheKey() {
-        var unused = cluster.core("a").events().listen(event -> {
+        var unused = cluster.core("a").services().events().listen(event -> {
             IllegalStateException failure = new IllegalStateException("failed");
             failure.addSuppressed(new IllegalArgumentException(HOSTILE));
             throw failure;

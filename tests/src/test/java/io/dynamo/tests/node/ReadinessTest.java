@@ -35,7 +35,7 @@ class ReadinessTest {
 
             cluster.awaitReady("a", LIMIT);
 
-            assertThat(cluster.core("a").recovery()).isPresent();
+            assertThat(cluster.core("a").nodeHealth().recoveryProgress()).isPresent();
             assertThat(cluster.text("a").get("k").value()).contains("one");
         }
     }

@@ -85,7 +85,7 @@ class StalledDiskTest {
 
         cluster.run(Duration.ofSeconds(61));
 
-        assertThat(cluster.core("a").storageProblem()).isEmpty();
+        assertThat(cluster.core("a").nodeHealth().storageProblem()).isEmpty();
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ class StatusTest {
 
             ClusterStatus status = status(cluster, "a");
 
-            int owned = (int) IntStream.range(0, cluster.core("a").partitions())
+            int owned = (int) IntStream.range(0, cluster.core("a").services().partitions())
                     .filter(partition -> Stream.of(cluster.core("a").routing().preferenceList(partition))
                             .limit(3)
                             .anyMatch(primary -> primary.id().equals("c")))
@@ -144,7 +144,7 @@ class StatusTest {
             cluster.start("c");
             cluster.link();
 
-            int all = cluster.core("a").partitions();
+            int all = cluster.core("a").services().partitions();
             assertThat(problems(status(cluster, "a")))
                     .containsExactly(
                             "c has lost data, and still has to recover " + all + " partitions.",

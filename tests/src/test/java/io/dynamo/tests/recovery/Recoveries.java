@@ -16,7 +16,7 @@ final class Recoveries {
     private Recoveries() {}
 
     static Optional<RecoveryProgress> recoveryProgress(TestCluster cluster, String id) {
-        return cluster.core(id).recovery();
+        return cluster.core(id).nodeHealth().recoveryProgress();
     }
 
     static void catchUp(TestCluster cluster, String... ids) {

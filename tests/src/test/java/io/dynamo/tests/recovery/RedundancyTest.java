@@ -43,7 +43,7 @@ class RedundancyTest {
     void fallbackLosesItsHint_noNodeIsReadyUntilThePrimariesHaveCompared() {
         cluster.restartEmpty(fallback);
         cluster.time.run(A_WHILE);
-        assertThat(cluster.core(fallback).recovery()).isEmpty();
+        assertThat(cluster.core(fallback).nodeHealth().recoveryProgress()).isEmpty();
         assertThat(readyNodes()).isEmpty();
 
         cluster.network.heal();
@@ -55,7 +55,7 @@ class RedundancyTest {
     void primaryLosesItsCopy_hintArrivesAfterItsRecovery_primariesCompareAgain() {
         cluster.restartEmpty(primary);
         cluster.time.run(A_WHILE);
-        assertThat(cluster.core(primary).recovery()).isEmpty();
+        assertThat(cluster.core(primary).nodeHealth().recoveryProgress()).isEmpty();
         assertThat(readyNodes()).isEmpty();
 
         cluster.network.heal();

@@ -282,7 +282,7 @@ public final class TestCluster implements AutoCloseable {
         Running one = running.get(id);
         ReadPlan local = new ReadPlan(1, 0, false, SECOND.toNanos(), false);
         VersionSet set = one.runtime()
-                .done(one.core().get(store, key.getBytes(StandardCharsets.UTF_8), local))
+                .done(one.core().requests().get(store, key.getBytes(StandardCharsets.UTF_8), local))
                 .set();
         network.watchDots(set);
         return set;

@@ -204,7 +204,7 @@ class RangeCopyTest extends GrowingCluster {
             String first = lists().get(stored.partition()).substring(0, 1);
             WriteBatch loss =
                     new WriteBatch().delete(KeySpace.RECORDS, stored.bytes()).delete(KeySpace.MERKLE, stored.treeKey());
-            cluster.core(first).engine().write(loss, Durability.SYNC, failure -> {});
+            cluster.core(first).services().engine().write(loss, Durability.SYNC, failure -> {});
         }
         // Nothing is repaired before the copying has begun.
         watch(message -> message instanceof LeafRequest && ranges.isEmpty());

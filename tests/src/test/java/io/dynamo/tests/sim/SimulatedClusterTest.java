@@ -104,7 +104,7 @@ class SimulatedClusterTest {
         cluster.wipe("b");
         cluster.restart("b");
         assertThat(cluster.settle()).isTrue();
-        assertThat(cluster.runUntil(() -> cluster.core("b").recovery().isEmpty(), Duration.ofSeconds(30)))
+        assertThat(cluster.runUntil(() -> cluster.core("b").nodeHealth().recoveryProgress().isEmpty(), Duration.ofSeconds(30)))
                 .isTrue();
         cluster.isolate("b");
         assertThat(cluster.await(store("b").get("k", Option.r(1)), SOON).siblings())
@@ -137,7 +137,7 @@ class SimulatedClusterTest {
         cluster.rollBackDisk("b");
         cluster.restart("b");
         cluster.run(SOON);
-        assertThat(Objects.requireNonNull(cluster.core("b")).recovery())
+        assertThat(Objects.requireNonNull(cluster.core("b")).nodeHealth().recoveryProgress())
                 .as("refuses to serve from an older state")
                 .isPresent();
         cluster.heal();

@@ -132,7 +132,7 @@ class StoreDropTest {
     }
 
     private void crashWhileDeleting(Random random) {
-        boolean isDeleting = !cluster.core("c").stores().dropping().isEmpty();
+        boolean isDeleting = !cluster.core("c").services().stores().dropping().isEmpty();
         cluster.after(
                 Duration.ofNanos(random.nextInt(isDeleting ? 8_000_000 : 200_000)),
                 isDeleting ? () -> cluster.crash("c") : () -> crashWhileDeleting(random));
@@ -142,7 +142,7 @@ class StoreDropTest {
     private void load(Store<String> store, String id, Random random, Semaphore puts) {
         if (isLoaded
                 && cluster.core(id) != null
-                && cluster.core(id).stores().of("doomed").generation() == 0) {
+                && cluster.core(id).services().stores().of("doomed").generation() == 0) {
             store.async().get("k" + random.nextInt(KEYS), Option.askAll());
             String key = "p" + random.nextLong();
             if (puts.tryAcquire()) {

@@ -181,7 +181,7 @@ final class Transcript {
     /** Records which partitions a node still has to recover. */
     void lacks(String id) {
         Optional<RecoveryProgress> lacks =
-                Objects.requireNonNull(cluster.core(id)).recovery();
+                Objects.requireNonNull(cluster.core(id)).nodeHealth().recoveryProgress();
         say(
                 lacks.isEmpty()
                         ? id + " answers all reads"

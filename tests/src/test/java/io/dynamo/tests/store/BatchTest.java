@@ -95,7 +95,7 @@ class BatchTest {
         Head head = await(bytes().readBatch(List.of("k0"), false, RequestOptions.NONE, LIMIT.toNanos()))
                 .get(0)
                 .orElseThrow();
-        WriteId id = new WriteId(cluster.core("a").clock().millis(), 1);
+        WriteId id = new WriteId(cluster.core("a").services().clock().millis(), 1);
         return new Write(TestCluster.TEXT.encode("batch"), head.context(), null, id, Attempt.FIRST, sinceMillis, null);
     }
 
@@ -273,7 +273,7 @@ class BatchTest {
     private long messagesToWrite(String prefix, int valueBytes) {
         List<Put> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            WriteId id = new WriteId(cluster.core("a").clock().millis(), i);
+            WriteId id = new WriteId(cluster.core("a").services().clock().millis(), i);
             puts.add(new Put(
                     prefix + i, new Write(new byte[valueBytes], Context.none(), null, id, Attempt.FIRST, 0, null)));
         }
@@ -354,7 +354,7 @@ class BatchTest {
     void batch_thatIsServedAfterItsRetry_isNeverReportedAsNotApplied() {
         Write late = prepare(1);
         await(bytes().write("k0", late.again(), RequestOptions.NONE, LIMIT.toNanos()));
-        cluster.core("a").lowWatermark().raise(2);
+        cluster.core("a").services().lowWatermark().raise(2);
 
         assertThat(await(send(late))).containsExactly(Fate.UNKNOWN);
     }
@@ -421,7 +421,7 @@ class BatchTest {
 
     @Test
     void batch_withAChangeFromBelowTheLowWatermark_isNotApplied() {
-        cluster.core("a").lowWatermark().raise(2);
+        cluster.core("a").services().lowWatermark().raise(2);
 
         assertThat(await(send(prepare(1)))).containsExactly(Fate.NOT_APPLIED);
     }

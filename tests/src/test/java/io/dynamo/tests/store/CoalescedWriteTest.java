@@ -355,7 +355,7 @@ class CoalescedWriteTest {
         long later = cluster.core("a").runtime().wallMillis() + 1;
         update(sums, plus(10));
         update(sums, old -> {
-            cluster.core("a").lowWatermark().raise(later);
+            cluster.core("a").services().lowWatermark().raise(later);
             return plus(100).apply(old);
         });
 

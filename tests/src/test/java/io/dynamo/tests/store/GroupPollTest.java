@@ -154,7 +154,7 @@ class GroupPollTest {
         cluster.core(first)
                 .compareNow(
                         cluster.core(first)
-                                .storedKeyOf("notes", TestCluster.TEXT.encode(GROUP))
+                                .services().storedKeyOf("notes", TestCluster.TEXT.encode(GROUP))
                                 .partition(),
                         result -> {});
 

@@ -43,7 +43,7 @@ class LowWatermarkTest {
     }
 
     private long lowWatermark(String id) {
-        return cluster.core(id).lowWatermark().millis();
+        return cluster.core(id).services().lowWatermark().millis();
     }
 
     @Test
@@ -63,14 +63,14 @@ class LowWatermarkTest {
     @Test
     void completeRead_waitsForEveryMembersLowWatermark_andForWritesInFlight() {
         cluster.network.lose(sent -> sent.touches("d"));
-        cluster.core("a").lowWatermark().raise(1_000);
+        cluster.core("a").services().lowWatermark().raise(1_000);
         cluster.time.run(STEP);
         cluster.network.heal();
         cluster.time.run(Duration.ofSeconds(25));
-        assertThat(cluster.core("a").lowWatermark().completeMillis()).isZero();
+        assertThat(cluster.core("a").services().lowWatermark().completeMillis()).isZero();
 
         cluster.time.run(Duration.ofSeconds(10));
-        assertThat(cluster.core("a").lowWatermark().completeMillis()).isGreaterThanOrEqualTo(1_000);
+        assertThat(cluster.core("a").services().lowWatermark().completeMillis()).isGreaterThanOrEqualTo(1_000);
     }
 
     @Test
@@ -95,7 +95,7 @@ class LowWatermarkTest {
 
                 long leap = cluster.core("a").runtime().wallMillis()
                         + Duration.ofHours(1).toMillis();
-                ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));
+                ALL.forEach(id -> cluster.core(id).services().lowWatermark().raise(leap));
             }
             return old.map(document -> document.add("/n", 1));
         });
@@ -112,7 +112,7 @@ class LowWatermarkTest {
                 cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
         cluster.network.lose(sent -> {
             if (sent.message().toString().contains("WriteCommand")) {
-                ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));
+                ALL.forEach(id -> cluster.core(id).services().lowWatermark().raise(leap));
             }
             return false;
         });
@@ -130,7 +130,7 @@ class LowWatermarkTest {
         store.update("k", old -> old.map(counter -> counter.add("/n", 1).renew("")));
         long leap =
                 cluster.core("a").runtime().wallMillis() + Duration.ofHours(1).toMillis();
-        ALL.forEach(id -> cluster.core(id).lowWatermark().raise(leap));
+        ALL.forEach(id -> cluster.core(id).services().lowWatermark().raise(leap));
 
         store.delete("k", seen);
 
@@ -144,7 +144,7 @@ class LowWatermarkTest {
         WriteId late = new WriteId(now, 2);
         Document one = Document.EMPTY.add("/n", 1);
         store.put("k", one.stamp(applied), Context.none(), Option.writeId(applied));
-        ALL.forEach(id -> cluster.core(id).lowWatermark().raise(now + 1));
+        ALL.forEach(id -> cluster.core(id).services().lowWatermark().raise(now + 1));
 
         store.put("k", one.stamp(applied), Context.none(), Option.retryOf(applied));
         assertThatThrownBy(() -> store.put("k", one.stamp(late), Context.none(), Option.writeId(late)))
@@ -160,7 +160,7 @@ class LowWatermarkTest {
     void lowWatermark_thatIsAheadOfAllClocks_keepsRising() {
         long ahead =
                 cluster.core("a").runtime().wallMillis() + Duration.ofDays(1).toMillis();
-        cluster.core("a").lowWatermark().raise(ahead);
+        cluster.core("a").services().lowWatermark().raise(ahead);
         cluster.time.run(STEP);
 
         assertThat(lowWatermark("a")).isGreaterThan(ahead);
@@ -170,7 +170,7 @@ class LowWatermarkTest {
     void add_onACopyThatMissedCompaction_countsOnce() {
         Document first = add("k");
         long later = cluster.core("a").runtime().wallMillis() + 1;
-        ALL.forEach(id -> cluster.core(id).lowWatermark().raise(later));
+        ALL.forEach(id -> cluster.core(id).services().lowWatermark().raise(later));
 
         assertThat(Document.RECONCILER.merge(first.compact(later), add("k")).sum("/n"))
                 .isEqualTo(2);

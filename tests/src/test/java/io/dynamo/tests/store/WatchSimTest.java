@@ -463,10 +463,10 @@ class WatchSimTest {
         var primary = cluster.core(primaries.get(0));
         byte[] key = Codec.utf8().encode("k");
         IntStream.range(0, 100_000)
-                .forEach(i -> primary.awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
+                .forEach(i -> primary.requests().awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
         watch();
 
-        assertThat(primary.awaitChange("other", key, CausalContext.EMPTY, 1, false))
+        assertThat(primary.requests().awaitChange("other", key, CausalContext.EMPTY, 1, false))
                 .isCompletedExceptionally();
         assertThat(primary.longPollCount()).isEqualTo(100_000);
         put("v");

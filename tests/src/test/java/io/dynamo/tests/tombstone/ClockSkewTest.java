@@ -140,7 +140,7 @@ class ClockSkewTest {
                     message -> message.touches("b"), Duration.ofSeconds(5).toNanos());
             scripted.time.run(Duration.ofSeconds(15));
             long right = scripted.core("a").runtime().wallMillis();
-            assertThat(scripted.core("b").clock().millis()).isBetween(right - 100, right + 100);
+            assertThat(scripted.core("b").services().clock().millis()).isBetween(right - 100, right + 100);
         }
     }
 

@@ -160,7 +160,7 @@ class PurgeBacklogTest {
     private static long keys(VirtualCluster cluster) {
         long replicas = 0;
         for (String id : cluster.ids()) {
-            try (var scan = cluster.core(id).engine().scan(KeySpace.RECORDS, new byte[0], null)) {
+            try (var scan = cluster.core(id).services().engine().scan(KeySpace.RECORDS, new byte[0], null)) {
                 for (; scan.hasNext(); scan.next()) {
                     replicas++;
                 }

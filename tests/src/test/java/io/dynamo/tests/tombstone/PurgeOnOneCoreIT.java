@@ -127,7 +127,7 @@ class PurgeOnOneCoreIT {
 
     private static boolean hasMoreRecordsThan(DynamoNode node, int count) {
         try (StorageEngine.Scan scan =
-                ((EmbeddedNode) node).core().engine().scan(KeySpace.RECORDS, new byte[0], null)) {
+                ((EmbeddedNode) node).core().services().engine().scan(KeySpace.RECORDS, new byte[0], null)) {
             for (int skipped = 0; skipped < count && scan.hasNext(); skipped++) {
                 scan.next();
             }

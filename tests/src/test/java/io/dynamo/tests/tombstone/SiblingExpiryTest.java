@@ -136,7 +136,7 @@ class SiblingExpiryTest {
     void droppedSibling_isRestoredByAntiEntropy() {
         try (TestCluster cluster = dropping()) {
             dropOnlyOnC(cluster, "long");
-            for (int partition = 0; partition < cluster.core("c").partitions(); partition++) {
+            for (int partition = 0; partition < cluster.core("c").services().partitions(); partition++) {
                 cluster.core("c").compareNow(partition, result -> {});
             }
             assertRestored(cluster);
