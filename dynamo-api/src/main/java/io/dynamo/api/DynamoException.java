@@ -23,6 +23,7 @@ public abstract sealed class DynamoException extends RuntimeException
                 WriteIdException {
 
     private static final long serialVersionUID = 1L;
+    private static final String RETRY_ADVICE = "; the write may have been applied: retry it with its write id ";
 
     private final Outcome outcome;
     private final @Nullable WriteId writeId;
@@ -43,7 +44,18 @@ public abstract sealed class DynamoException extends RuntimeException
         }
         return outcome == Outcome.NOT_APPLIED
                 ? "; nothing was written"
-                : "; the write may have been applied: retry it with its write id " + writeId;
+                : RETRY_ADVICE + writeId;
+    }
+
+    /**
+     * Returns the message without the advice to retry under a write id, also if it quotes that of a remote node.
+     *
+     * @hidden
+     */
+    public final String messageWithoutAdvice() {
+        String message = String.valueOf(getMessage());
+        int advice = message.indexOf(RETRY_ADVICE);
+        return advice < 0 ? message : message.substring(0, advice);
     }
 
     /**

@@ -6,13 +6,16 @@ import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.link.DuplicateDetector;
 import io.dynamo.core.link.Links;
 import io.dynamo.core.link.PeerLink;
+import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.recovery.DataDirectoryRegistry.Decision;
 import io.dynamo.core.recovery.DataLossDetector;
 import io.dynamo.core.recovery.DirectoryHighWaterMarks;
 import io.dynamo.core.recovery.StaleDiskDetector;
+import io.dynamo.core.recovery.StaleDiskDetector.Comparison;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
@@ -64,6 +67,10 @@ final class Handshake {
     private boolean isDirectoryStored;
     // Whether this node awaits the answer to a heartbeat that it sent to verify the member's data directory.
     private boolean isReplyPending;
+    // The incarnation that has refused this node since the last link; 0 if none.
+    private long refusingIncarnationId;
+    private long refusedSinceNanos;
+    private boolean isRefusalLogged;
     private volatile boolean isOwnIdInUse;
 
     Handshake(Node node, PeerLink link) {
@@ -108,7 +115,7 @@ final class Handshake {
                 link.sendUnlinked(node.heartbeats().create(link, /* isLinked= */ false));
             }
         } else if (!link.isLinked()) {
-            unlinkAndWarn(verdict.reason());
+            refuse(decision);
         }
     }
 
@@ -154,7 +161,11 @@ final class Handshake {
             }
             return;
         }
-        unlinkAndWarn(theirs.accepted() ? verdict.reason() : "refused by " + link + ": " + theirs.reason());
+        if (theirs.accepted()) {
+            refuse(decision);
+        } else {
+            onRefused(theirs, response.heartbeat().incarnationId());
+        }
         if (theirs.rolledBack()) {
             node.staleDisk().markRolledBack(link.id(), theirs);
         }
@@ -166,8 +177,8 @@ final class Handshake {
         if (theirs.removed()) {
             services.stopReason().markRemoved();
         } else if (theirs.fatal()) {
-            services.stopReason().set(theirs.reason());
-        } else if (verdict.equals(StaleDiskDetector.LACKS_PURGES)) {
+            services.stopReason().set(StopReason.Kind.REFUSED, theirs.reason());
+        } else if (decision.purges() == Comparison.THIS_NODE_LACKS) {
             // This node has missed tombstone purges. That is also true if it was removed or replaced, so it comes last.
             node.staleDisk().adoptOrRefuse(response.heartbeat(), () -> comparedIncarnationId = response.heartbeat().incarnationId());
             if (node.staleDisk().hasRefused()) {
@@ -178,7 +189,7 @@ final class Handshake {
 
     void refuseRetired() {
         if (link.isLinked()) {
-            unlinkAndWarn("its data directory has been replaced");
+            link.unlinkAndWarn("its data directory has been replaced");
         }
     }
 
@@ -191,7 +202,7 @@ final class Handshake {
                     link);
         }
         Decision decision = node.policy().judge(link, heartbeat, isCompared(heartbeat), now);
-        if (decision.isOfKnownDirectory()) {
+        if (decision.purges() == Comparison.COMPLETE) {
             comparedIncarnationId = heartbeat.incarnationId();
         }
         return decision;
@@ -209,6 +220,7 @@ final class Handshake {
         services.lowWatermark().raise(heartbeat.lowWatermark().millis());
         link.link(heartbeat, now);
         isOwnIdInUse = false;
+        refusingIncarnationId = 0;
         if (link.wasCutOff()) {
             node.reports().updateCutOff(now);
         }
@@ -253,11 +265,28 @@ final class Handshake {
                 failure.getMessage());
     }
 
-    private void unlinkAndWarn(String reason) {
-        if (StaleDiskDetector.isRoutine(reason)) {
-            link.unlink(reason);
+    /** Ends the link after this node's refusal. A lack of purge numbers is part of an ordinary join, and not logged. */
+    private void refuse(Decision decision) {
+        if (decision.purges() == Comparison.THIS_NODE_LACKS || decision.purges() == Comparison.MEMBER_LACKS) {
+            link.unlink(decision.verdict().reason());
         } else {
-            link.unlinkAndWarn(reason);
+            link.unlinkAndWarn(decision.verdict().reason());
+        }
+    }
+
+    /** Ends the link after the member's refusal. A temporary one may be part of a join, so it is logged only if it lasts. */
+    private void onRefused(Verdict theirs, long incarnationId) {
+        long now = services.runtime().nanoTime();
+        if (incarnationId != refusingIncarnationId) {
+            refusingIncarnationId = incarnationId;
+            refusedSinceNanos = now;
+            isRefusalLogged = false;
+        }
+        boolean isNew = link.unlink("refused by " + link + ": " + theirs.reason());
+        boolean isSerious = theirs.fatal() || theirs.dataLost() || theirs.rolledBack();
+        if ((isNew || !isRefusalLogged) && (isSerious || now - refusedSinceNanos > HeartbeatTiming.TIMEOUT_NANOS)) {
+            isRefusalLogged = true;
+            link.warnNotConnected();
         }
     }
 }

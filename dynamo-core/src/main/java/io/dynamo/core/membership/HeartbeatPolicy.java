@@ -8,6 +8,7 @@ import io.dynamo.core.recovery.DataDirectoryRegistry;
 import io.dynamo.core.recovery.DataDirectoryRegistry.Decision;
 import io.dynamo.core.recovery.DirectoryHighWaterMarks;
 import io.dynamo.core.recovery.StaleDiskDetector;
+import io.dynamo.core.recovery.StaleDiskDetector.Comparison;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
@@ -79,11 +80,7 @@ final class HeartbeatPolicy {
                         + ", or was a moment ago: never start a copy of its data directory"));
             }
             Decision decision = directories.decide(link.id(), directory, nowNanos, mayHaveMissedHeartbeats);
-            if (!decision.isOfKnownDirectory()) {
-                return decision;
-            }
-            Verdict copyVerdict = checkNeitherIsStale(link, heartbeat, isCompared);
-            return copyVerdict.accepted() ? decision : Decision.of(copyVerdict);
+            return decision.isOfKnownDirectory() ? checkNeitherIsStale(link, heartbeat, isCompared, decision) : decision;
         } catch (StorageException e) {
             return Decision.of(
                     Verdict.refused("the storage of node " + settings.nodeId() + " cannot be read: " + e.getMessage()));
@@ -91,11 +88,13 @@ final class HeartbeatPolicy {
     }
 
     /** Checks that neither node runs on an old copy of its directory, which would lack writes or tombstone purges. */
-    private Verdict checkNeitherIsStale(PeerLink link, Heartbeat heartbeat, boolean isCompared) {
+    private Decision checkNeitherIsStale(PeerLink link, Heartbeat heartbeat, boolean isCompared, Decision accepted) {
         if (directoryHighWaterMarks.isRolledBack(link.id(), heartbeat)) {
-            return Verdict.rolledBack(
-                    "node " + settings.nodeId() + " has seen a later state of the data directory of node " + link.id());
+            return Decision.of(Verdict.rolledBack(
+                    "node " + settings.nodeId() + " has seen a later state of the data directory of node " + link.id()));
         }
-        return staleDiskDetector.comparePurgeNumbers(link, heartbeat, isCompared);
+        Comparison purges = staleDiskDetector.comparePurgeNumbers(heartbeat, isCompared);
+        Verdict verdict = purges.verdict(link.id());
+        return new Decision(verdict.accepted() ? accepted.verdict() : verdict, accepted.replaces(), purges);
     }
 }

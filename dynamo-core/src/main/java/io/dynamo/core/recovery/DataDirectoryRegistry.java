@@ -6,6 +6,7 @@ import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.peer.HeartbeatTiming;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
+import io.dynamo.core.recovery.StaleDiskDetector.Comparison;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
@@ -117,18 +118,19 @@ public final class DataDirectoryRegistry {
                     + " has a new data directory, but its previous one may still be in use: retrying; if"
                     + " this persists, two processes use this node id, so stop one"));
         }
-        return new Decision(Verdict.DATA_LOST, rivals);
+        return new Decision(Verdict.DATA_LOST, rivals, Comparison.NONE);
     }
 
     /**
      * The decision about a member.
      *
      * @param replaces the old directories that must be retired before the member is accepted
+     * @param purges the comparison of the purge numbers, which is the last check
      */
-    public record Decision(Verdict verdict, NavigableSet<DirectoryId> replaces) {
+    public record Decision(Verdict verdict, NavigableSet<DirectoryId> replaces, Comparison purges) {
 
         public static Decision of(Verdict verdict) {
-            return new Decision(verdict, Collections.emptyNavigableSet());
+            return new Decision(verdict, Collections.emptyNavigableSet(), Comparison.NONE);
         }
 
         public boolean isOfKnownDirectory() {

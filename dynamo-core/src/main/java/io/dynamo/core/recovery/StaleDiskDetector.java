@@ -10,6 +10,7 @@ import io.dynamo.core.datadir.StartupCheckpoint;
 import io.dynamo.core.link.PeerLink;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
+import io.dynamo.core.runtime.StopReason;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse.Verdict;
 import io.dynamo.spi.StorageEngine;
@@ -42,17 +43,31 @@ import org.slf4j.LoggerFactory;
  */
 public final class StaleDiskDetector {
 
-    /** The verdict of a node that has to {@link #adoptOrRefuse} a member's purge numbers before it links. */
-    public static final Verdict LACKS_PURGES =
-            Verdict.refused("a new or restored data directory lacks the cluster's purge history");
+    /** The result of comparing the purge numbers of a member with this node's. */
+    public enum Comparison {
+        /** They were not compared. */
+        NONE,
+        /** Neither lacks a round. */
+        COMPLETE,
+        /** This node has to {@link StaleDiskDetector#adoptOrRefuse} the member's numbers before it links. */
+        THIS_NODE_LACKS,
+        MEMBER_LACKS;
+
+        public Verdict verdict(String member) {
+            return switch (this) {
+                case NONE -> Verdict.refused("waiting for its purge progress");
+                case COMPLETE -> Verdict.ACCEPTED;
+                case THIS_NODE_LACKS -> Verdict.refused("a new or restored data directory lacks the cluster's purge history");
+                case MEMBER_LACKS -> Verdict.refused("the data directory of node " + member + " is new, or a snapshot from before a purge");
+            };
+        }
+    }
 
     /** Why a node on a refused snapshot has stopped. */
-    public static final String REFUSAL =
+    private static final String REFUSAL =
             "its data directory is a snapshot from before a purge of tombstones, and may contain deleted keys;"
                     + " its data is kept. Either start the node on an empty directory, but only if the other replicas are"
                     + " intact; or set storage.accept-snapshot = true, which merges its data and may bring deleted keys back";
-
-    private static final String MEMBER_LACKS_PURGES = " is new, or a snapshot from before a purge";
 
     private static final Logger LOG = LoggerFactory.getLogger(StaleDiskDetector.class);
 
@@ -73,7 +88,7 @@ public final class StaleDiskDetector {
         this.partitions = partitions;
         this.isNew = services.meta().contains(MetaKey.NEW_DIRECTORY);
         if (services.meta().contains(MetaKey.REFUSED_SNAPSHOT)) {
-            services.stopReason().set(REFUSAL);
+            services.stopReason().set(StopReason.Kind.STALE_SNAPSHOT, REFUSAL);
         }
     }
 
@@ -90,7 +105,7 @@ public final class StaleDiskDetector {
 
     /** Returns whether the node has stopped because its directory is a snapshot from before a purge. Thread-safe. */
     public boolean hasRefused() {
-        return services.stopReason().get().equals(REFUSAL);
+        return services.stopReason().kind() == StopReason.Kind.STALE_SNAPSHOT;
     }
 
     /** Describes this node's directory for a heartbeat. A linked receiver already has the purge numbers. */
@@ -144,27 +159,19 @@ public final class StaleDiskDetector {
     }
 
     /** Compares the purge numbers of a member with this node's, and decides whether the two may link. */
-    public Verdict comparePurgeNumbers(PeerLink member, Heartbeat heartbeat, boolean isCompared) {
+    public Comparison comparePurgeNumbers(Heartbeat heartbeat, boolean isCompared) {
         if (heartbeat.state().isLinked() && !isCompared) {
-            return Verdict.refused("waiting for its purge progress");
+            return Comparison.NONE;
         }
         List<PurgeProgress> theirs = heartbeat.state().progress();
         theirs.forEach(one -> purges.recordCommit(one.partition(), one.committed()));
         // A node that adopts must also match the member's votes, because those rounds may still commit.
         boolean needsVotes = mayAdopt() && !isCompared;
         if (lacksRound(theirs, needsVotes ? PurgeProgress::voted : PurgeProgress::committed)) {
-            return LACKS_PURGES;
+            return Comparison.THIS_NODE_LACKS;
         }
         // The reverse check: the member lacks a round. It checks that itself, but one may have committed here since.
-        if (!heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs)) {
-            return Verdict.refused("the data directory of node " + member + MEMBER_LACKS_PURGES);
-        }
-        return Verdict.ACCEPTED;
-    }
-
-    /** Returns whether a reason for not linking is part of an ordinary join. A snapshot reports {@link #REFUSAL}. */
-    public static boolean isRoutine(String reason) {
-        return reason.endsWith(LACKS_PURGES.reason()) || reason.endsWith(MEMBER_LACKS_PURGES);
+        return !heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs) ? Comparison.MEMBER_LACKS : Comparison.COMPLETE;
     }
 
     private boolean mayAdopt() {
@@ -181,7 +188,7 @@ public final class StaleDiskDetector {
         boolean hasMissedPurge = !isNew && lacksRound(heartbeat.state().progress(), PurgeProgress::committed);
         if (hasMissedPurge && !mayAdopt()) {
             services.meta().sync(MetaKey.REFUSED_SNAPSHOT.put(new byte[0]), () -> {}, this::logNotStored);
-            services.stopReason().set(REFUSAL);
+            services.stopReason().set(StopReason.Kind.STALE_SNAPSHOT, REFUSAL);
         } else if (mayAdopt() && !isAdopting) {
             if (hasMissedPurge && !recovery.wasRolledBack()) {
                 recovery.markRolledBack(partitions.get());

@@ -7,14 +7,27 @@ import org.slf4j.LoggerFactory;
 /** Remembers why a node has stopped serving. Thread-safe. */
 public final class StopReason {
 
-    /** The prefix of the stop reason when a bug has stopped the node. */
-    public static final String BROKEN = "a broken invariant";
+    /** Classifies the reasons. Their texts are for people only. */
+    public enum Kind {
+        /** The node serves. */
+        NONE,
+        /** A bug has stopped the node, or the JVM ran out of memory or stack space. */
+        BROKEN,
+        /** The node is no longer a member, which is not an error. */
+        REMOVED,
+        /** A member has refused the node permanently. */
+        REFUSED,
+        /** The data directory is a snapshot from before a purge of tombstones. */
+        STALE_SNAPSHOT
+    }
+
+    static final String BROKEN = "a broken invariant";
 
     private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
 
     private final String node;
     private volatile boolean isBroken; // set without allocating, so it works when the heap is full
-    private volatile boolean isRemoved;
+    private volatile Kind kind = Kind.NONE;
     private volatile String reason = "";
 
     StopReason(String node) {
@@ -32,8 +45,14 @@ public final class StopReason {
         return !isBroken && reason.isEmpty();
     }
 
-    public void set(String newReason) {
+    /** Returns the kind of the first reason. */
+    public Kind kind() {
+        return kind == Kind.NONE && isBroken ? Kind.BROKEN : kind;
+    }
+
+    public void set(Kind newKind, String newReason) {
         if (reason.isEmpty()) {
+            kind = newKind;
             reason = newReason;
             LOG.error("node {}: stopped serving: {}", node, newReason);
         }
@@ -42,14 +61,14 @@ public final class StopReason {
     /** Stops the node because it is no longer a member, which is not an error. */
     public void markRemoved() {
         if (reason.isEmpty()) {
+            kind = Kind.REMOVED;
             reason = ClusterState.removalReason(node);
-            isRemoved = true;
             LOG.info("node {}: {}", node, reason);
         }
     }
 
     public boolean isRemoved() {
-        return isRemoved;
+        return kind == Kind.REMOVED;
     }
 
     /**

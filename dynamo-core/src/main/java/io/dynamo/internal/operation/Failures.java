@@ -69,7 +69,7 @@ public final class Failures {
                     id);
         }
         // Removes the old retry advice. If several updates shared one write, it names the id of another update.
-        String message = String.valueOf(failure.getMessage()).replaceFirst("; the write may have been applied.*", "");
+        String message = failure.messageWithoutAdvice();
         return failure instanceof WriteIdException
                 ? new WriteIdException(message, Outcome.UNKNOWN, id)
                 : new UnavailableException(message, Outcome.UNKNOWN, id, failure);

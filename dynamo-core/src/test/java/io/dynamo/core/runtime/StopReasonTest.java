@@ -23,6 +23,16 @@ class StopReasonTest {
     }
 
     @Test
+    void kind_isThatOfTheFirstReason_whateverItsText() {
+        StopReason reason = new StopReason("a");
+        assertThat(reason.kind()).isEqualTo(StopReason.Kind.NONE);
+        reason.set(StopReason.Kind.REFUSED, StopReason.BROKEN);
+        reason.markRemoved();
+        reason.markBroken(new IllegalStateException());
+        assertThat(reason.kind()).isEqualTo(StopReason.Kind.REFUSED);
+    }
+
+    @Test
     void reason_whichEveryClientSees_omitsTheMessageOfAnException() {
         StopReason reason = new StopReason("a");
         reason.markBroken(new IllegalStateException("wages/alice"));

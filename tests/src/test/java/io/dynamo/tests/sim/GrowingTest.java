@@ -19,6 +19,9 @@ import io.dynamo.testkit.internal.SimulatedSettings;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.testkit.internal.VirtualDisk;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +146,17 @@ class GrowingTest extends GrowingCluster {
                 cluster,
                 new SimulationProfile.Shape(4, 3, 2, 2, 4, true, 0.1),
                 own.with(elsewhere, List.of(cluster.machine("a").member.address())));
-        repeat("copy of a node", () -> cluster.run(Duration.ofSeconds(10)));
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream before = System.err;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            cluster.run(Duration.ofSeconds(2));
+            assertThat(log.toString(StandardCharsets.UTF_8)).as("a refusal may be part of a join").doesNotContain("refused by");
+            repeat("copy of a node", () -> cluster.run(Duration.ofSeconds(10)));
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(log.toString(StandardCharsets.UTF_8)).containsOnlyOnce("refused by a: node d is also running");
         assertThat(copy.node().health().serving()).isFalse();
         assertThat(copy.node().health().problem()).contains("refused by a: node d is also running at virtual:4");
         assertThat(cluster.node("d").health().missing()).isEmpty();

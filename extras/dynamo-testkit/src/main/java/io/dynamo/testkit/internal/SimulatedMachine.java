@@ -168,9 +168,8 @@ public final class SimulatedMachine {
         writeBufferPeak = core == null
                 ? writeBufferPeak
                 : Math.max(writeBufferPeak, core.stats().buffer().most());
-        String problem = core == null ? "" : core.health().problem();
-        if (problem.startsWith(StopReason.BROKEN)) {
-            brokenInvariants.add("node " + member.id() + ": " + problem);
+        if (core != null && core.services().stopReason().kind() == StopReason.Kind.BROKEN) {
+            brokenInvariants.add("node " + member.id() + ": " + core.health().problem());
         }
     }
 

@@ -9,8 +9,8 @@ import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.core.embedded.Readiness;
 import io.dynamo.core.node.InitialMembers;
 import io.dynamo.core.node.NodeCore;
-import io.dynamo.core.recovery.StaleDiskDetector;
 import io.dynamo.core.ring.Zones;
+import io.dynamo.core.runtime.StopReason;
 import io.dynamo.spi.Frame;
 import io.dynamo.spi.WriteBatch;
 import java.time.Duration;
@@ -314,7 +314,7 @@ public final class VirtualCluster {
     /** Returns whether a node refuses to serve because its restored disk may hold keys whose tombstones are gone. */
     public boolean hasRefusedSnapshot(String id) {
         NodeCore core = core(id);
-        return core != null && core.services().stopReason().get().equals(StaleDiskDetector.REFUSAL);
+        return core != null && core.services().stopReason().kind() == StopReason.Kind.STALE_SNAPSHOT;
     }
 
     /** Begins a clean shutdown: the node finishes its work as time advances, and then its process ends. */
