@@ -1,4 +1,4 @@
-/** Resolves the host names of nodes for gRPC channels. Used by both the transport and the client. */
+/** Resolves host names and registers the providers that gRPC channels need, for the transport and the client. */
 @NullMarked
 package io.dynamo.transport.dns;
 

@@ -1,9 +1,9 @@
 package io.dynamo.transport.grpc;
 
 import io.dynamo.api.ConfigException;
-import io.dynamo.client.tls.ConnectionErrors;
-import io.dynamo.client.tls.OwnCertificate;
-import io.dynamo.client.tls.TrustFile;
+import io.dynamo.transport.tls.ConnectionErrors;
+import io.dynamo.transport.tls.OwnCertificate;
+import io.dynamo.transport.tls.TrustFile;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;

@@ -1,8 +1,8 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.client.GrpcProviders;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.TransportProvider.Identity;
+import io.dynamo.transport.dns.GrpcProviders;
 import io.dynamo.transport.dns.NodeResolver;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;

@@ -1,8 +1,8 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.client.tls.CertificateNames;
-import io.dynamo.client.tls.OwnCertificate;
-import io.dynamo.client.tls.OwnCertificate.Requirement;
+import io.dynamo.transport.tls.CertificateNames;
+import io.dynamo.transport.tls.OwnCertificate;
+import io.dynamo.transport.tls.OwnCertificate.Requirement;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;

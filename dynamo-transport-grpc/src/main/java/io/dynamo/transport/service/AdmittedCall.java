@@ -1,4 +1,4 @@
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import com.google.protobuf.MessageLite;
 import io.dynamo.api.OverloadedException;

@@ -5,6 +5,6 @@
  * <p>Thread-safe.
  */
 @NullMarked
-package io.dynamo.client.tls;
+package io.dynamo.transport.tls;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.dynamo.client.tls;
+package io.dynamo.transport.tls;
 
 import io.dynamo.internal.Addresses;
 import io.dynamo.spi.Address;

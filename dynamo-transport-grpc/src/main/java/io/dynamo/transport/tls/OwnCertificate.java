@@ -1,6 +1,6 @@
-package io.dynamo.client.tls;
+package io.dynamo.transport.tls;
 
-import io.dynamo.client.tls.PemFiles.CertifiedKey;
+import io.dynamo.transport.tls.PemFiles.CertifiedKey;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

@@ -1,4 +1,4 @@
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;

@@ -1,4 +1,4 @@
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.InvalidProtocolBufferException;

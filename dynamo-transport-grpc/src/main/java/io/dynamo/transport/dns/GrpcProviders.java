@@ -1,4 +1,4 @@
-package io.dynamo.client;
+package io.dynamo.transport.dns;
 
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolverRegistry;
@@ -8,10 +8,6 @@ import io.grpc.internal.PickFirstLoadBalancerProvider;
 /**
  * Registers the parts of gRPC that a channel needs to connect. gRPC finds them by files in {@code META-INF/services}.
  * Several of its jars contain a file of the same name, and in a fat jar only one of these files is left.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class GrpcProviders {
 

@@ -1,4 +1,4 @@
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.Health;

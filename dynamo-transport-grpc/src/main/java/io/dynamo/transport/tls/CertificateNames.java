@@ -1,4 +1,4 @@
-package io.dynamo.client.tls;
+package io.dynamo.transport.tls;
 
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;

@@ -1,4 +1,4 @@
-package io.dynamo.client.tls;
+package io.dynamo.transport.tls;
 
 import com.google.common.io.CharStreams;
 import io.dynamo.internal.TextFiles;

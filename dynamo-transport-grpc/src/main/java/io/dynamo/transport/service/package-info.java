@@ -4,6 +4,6 @@
  * <p>The services are called on event loops, and never block.
  */
 @NullMarked
-package io.dynamo.client.service;
+package io.dynamo.transport.service;
 
 import org.jspecify.annotations.NullMarked;

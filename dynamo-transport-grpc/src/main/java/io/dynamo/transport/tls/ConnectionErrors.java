@@ -1,4 +1,4 @@
-package io.dynamo.client.tls;
+package io.dynamo.transport.tls;
 
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslClosedEngineException;
