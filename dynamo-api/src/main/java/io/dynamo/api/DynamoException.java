@@ -42,9 +42,7 @@ public abstract sealed class DynamoException extends RuntimeException
         if (writeId == null) {
             return "";
         }
-        return outcome == Outcome.NOT_APPLIED
-                ? "; nothing was written"
-                : RETRY_ADVICE + writeId;
+        return outcome == Outcome.NOT_APPLIED ? "; nothing was written" : RETRY_ADVICE + writeId;
     }
 
     /**

@@ -268,7 +268,9 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Own
                 .thenApply(state -> {
                     if (isForced && change instanceof MembershipChange) {
                         Consequences accepted = Objects.requireNonNull(proposed.get());
-                        core.services().stats().recordForcedChange(core.id(), accepted.sentences(), accepted.lostPartitions());
+                        core.services()
+                                .stats()
+                                .recordForcedChange(core.id(), accepted.sentences(), accepted.lostPartitions());
                     }
                     return state;
                 });
@@ -530,7 +532,10 @@ public final class EmbeddedAdmin implements ClusterAdmin, Inspection, Stores.Own
         int copying = peer == null
                 ? 0
                 : peer.isSelf()
-                        ? core.nodeHealth().recoveryProgress().map(RecoveryProgress::getPartitions).orElse(0)
+                        ? core.nodeHealth()
+                                .recoveryProgress()
+                                .map(RecoveryProgress::getPartitions)
+                                .orElse(0)
                         : peer.partitionsToCopy();
         String address = member.awaitsFirstStart() ? "" : member.address().toString();
         return new Member(

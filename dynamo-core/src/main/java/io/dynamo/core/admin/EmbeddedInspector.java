@@ -65,7 +65,8 @@ public final class EmbeddedInspector implements StagingInspector {
     public CompletionStage<LocalRecord> record(String store, String key) {
         Stores.checkName(store);
         Objects.requireNonNull(key, "key");
-        StoredKey placed = StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.services().partitions());
+        StoredKey placed = StoredKey.of(
+                store, key.getBytes(StandardCharsets.UTF_8), core.services().partitions());
         return onCallbackThread(
                 core.read(placed.partition(), data -> data.replica().localRecord(placed)));
     }
@@ -156,8 +157,8 @@ public final class EmbeddedInspector implements StagingInspector {
 
     void checkPartition(int partition) {
         if (partition < 0 || partition >= core.services().partitions()) {
-            throw new IllegalArgumentException(
-                    "partition = " + partition + "; allowed: 0 to " + (core.services().partitions() - 1));
+            throw new IllegalArgumentException("partition = " + partition + "; allowed: 0 to "
+                    + (core.services().partitions() - 1));
         }
     }
 

@@ -41,7 +41,8 @@ public final class EmbeddedSubscription implements EventSubscription {
     }
 
     private StoredKey place(String store, String key) {
-        return StoredKey.of(store, key.getBytes(StandardCharsets.UTF_8), core.services().partitions());
+        return StoredKey.of(
+                store, key.getBytes(StandardCharsets.UTF_8), core.services().partitions());
     }
 
     @Override

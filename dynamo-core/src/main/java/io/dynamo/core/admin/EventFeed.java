@@ -58,7 +58,8 @@ final class EventFeed {
         this.store = store;
         this.withValues = withValues;
         this.fetchedNanos = core.runtime().nanoTime();
-        this.subscription = new EmbeddedSubscription(core, core.services().events().listenToWatchedKeys(this::onEvent));
+        this.subscription =
+                new EmbeddedSubscription(core, core.services().events().listenToWatchedKeys(this::onEvent));
     }
 
     private void onEvent(NodeEvent event) {

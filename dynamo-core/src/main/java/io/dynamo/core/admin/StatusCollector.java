@@ -81,11 +81,13 @@ final class StatusCollector {
         Membership membership = members.get();
         ClusterStatus.Builder status = Diagnosis.diagnose(membership, nodes, shortfalls(nodes, membership.quorums()))
                 .setNode(core.id())
-                .setMembership(MembershipMapper.toProto(membership, core.membership().ringDigest()));
+                .setMembership(
+                        MembershipMapper.toProto(membership, core.membership().ringDigest()));
         // A member with failed storage cannot store a new cluster state, so it rejects requests that are sent under
         // that state. It then has no report for Diagnosis to check, so its problem is added here, as the first one.
         Arrays.stream(core.routing().members())
-                .filter(peer -> peer.isLinked() && core.nodeHealth().hasFailedStorage(peer) && !answers.containsKey(peer.id()))
+                .filter(peer ->
+                        peer.isLinked() && core.nodeHealth().hasFailedStorage(peer) && !answers.containsKey(peer.id()))
                 .forEach(peer -> status.addProblemsBuilder(0)
                         .setDescription(peer.id() + " refuses writes: its disk hangs or has failed.")
                         .setAdvice("Repair its disk and restart it. If the disk is lost, stop the node, and start it "

@@ -48,10 +48,9 @@ abstract class CoordinatedRequest extends PendingRequest {
 
     /** Returns how long a replica may be silent before the request relies on others. */
     final long failoverNanos() {
-        long expectedNanos = coordinator.backlogNanos() + withMargin(coordinator.routing().distanceNanos());
-        return Math.max(
-                timing.resendNanos(),
-                Math.min((deadlineNanos - startNanos) / SENDS_MIN, expectedNanos));
+        long expectedNanos =
+                coordinator.backlogNanos() + withMargin(coordinator.routing().distanceNanos());
+        return Math.max(timing.resendNanos(), Math.min((deadlineNanos - startNanos) / SENDS_MIN, expectedNanos));
     }
 
     /** Lengthens a resend interval once the retry base has passed, so that long timeouts add little load. */

@@ -163,7 +163,8 @@ final class QuorumHold {
             if (primary.isLinked()
                     && silentNanos > elapsedNanos / 2
                     && !coordinator.storageOf(primary).delaysWrites()) {
-                waitNanos = Math.max(waitNanos, HeartbeatTiming.NOTICE_NANOS + primary.longestTripNanos() - silentNanos);
+                waitNanos =
+                        Math.max(waitNanos, HeartbeatTiming.NOTICE_NANOS + primary.longestTripNanos() - silentNanos);
             }
         }
         return lacking.size() > 1 && waitNanos > 0 ? Math.min(timing.timeoutNanos() / 2, elapsedNanos + waitNanos) : 0;

@@ -17,7 +17,8 @@ record RequestTiming(long timeoutNanos, long retryBaseNanos) {
     static final long STATE_MISMATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     static RequestTiming of(long timeoutNanos, long tripNanos) {
-        return new RequestTiming(timeoutNanos, Math.min(timeoutNanos, RESENDS * Math.max(FAILOVER_NANOS, 2 * tripNanos)));
+        return new RequestTiming(
+                timeoutNanos, Math.min(timeoutNanos, RESENDS * Math.max(FAILOVER_NANOS, 2 * tripNanos)));
     }
 
     long resendNanos() {

@@ -83,7 +83,8 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
 
     /** Opens a store for the local application. Fails if its settings contradict the cluster's definition of it. */
     private ByteStore open(String name, StoreMode mode) {
-        core.services().stores()
+        core.services()
+                .stores()
                 .contradiction(name, core.membership().state().latestPlacement())
                 .ifPresent(reason -> {
                     throw new IllegalArgumentException(reason);
@@ -116,7 +117,8 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(codec, "codec");
         core.settings().requireStore(name);
-        boolean isLww = core.services().stores()
+        boolean isLww = core.services()
+                        .stores()
                         .of(name)
                         .orElse(core.settings().store(name).definition())
                         .mode()
@@ -203,8 +205,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 .filter(other -> other != this && other.health().live())
                 .allMatch(other -> !(core.membership().peer(other.id()) instanceof PeerLink link)
                         || (link.incarnationId() == other.core.membership().incarnationId()
-                                && runtime().nanoTime() - link.lastAnswerNanos()
-                                        < HeartbeatTiming.TIMEOUT_NANOS / 2));
+                                && runtime().nanoTime() - link.lastAnswerNanos() < HeartbeatTiming.TIMEOUT_NANOS / 2));
     }
 
     public NodeRuntime runtime() {

@@ -172,7 +172,8 @@ final class NodeByteStore implements ByteStore {
         SessionGuarantee session =
                 token.isNone() ? SessionGuarantee.NONE : sessions.guaranteeOf(token, store, generation, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
-        return convertResult(node.requests().get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
+        return convertResult(
+                node.requests().get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
     }
 
     /** Reads a key from every member, not just a quorum, which shows what CRDT metadata is safe to drop. */
@@ -258,8 +259,9 @@ final class NodeByteStore implements ByteStore {
     private Context joinedSession(String scope, byte[] key, ContextTokens.Seen known, CausalContext announced) {
         // A read waits for a session's writes only if its timestamp is recent, so normally use the current time. But if
         // the primary lacks writes that the watch has seen, they may be gone for good, so keep the old timestamp.
-        long timestamp =
-                announced.covers(known.causal()) ? HybridClock.at(services.clock().micros()) : known.highestTimestamp();
+        long timestamp = announced.covers(known.causal())
+                ? HybridClock.at(services.clock().micros())
+                : known.highestTimestamp();
         return tokens.context(scope, key, announced.join(known.causal()), timestamp);
     }
 
@@ -271,7 +273,8 @@ final class NodeByteStore implements ByteStore {
         }
         sessions.checkSupported(store);
         String scope = scope(store, services.stores().generation(store));
-        var longPoll = node.requests().awaitGroup(services.storedKeyOf(store, encodeKey(prefix)), rank, cursor, nanos, isForClient);
+        var longPoll = node.requests()
+                .awaitGroup(services.storedKeyOf(store, encodeKey(prefix)), rank, cursor, nanos, isForClient);
         return Failures.cancelling(longPoll, longPoll.thenApply(page -> {
             Map<String, Context> contexts = new LinkedHashMap<>();
             for (GroupChangesResponse.Change change : page.changes()) {

@@ -106,7 +106,8 @@ public final class Readiness {
             CompletableFuture<Health> decided) {
         Health health = node.health();
         // Also wait until this node has deleted any store that the other members report as dropped.
-        boolean isEnough = enough.test(health) && !node.core().services().stores().isDropPending();
+        boolean isEnough =
+                enough.test(health) && !node.core().services().stores().isDropPending();
         if (isEnough || !health.live() || runtime.nanoTime() >= deadlineNanos) {
             decided.complete(health);
         } else {

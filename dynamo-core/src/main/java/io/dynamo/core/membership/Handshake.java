@@ -86,7 +86,8 @@ final class Handshake {
 
     /** Sends the cluster state to an unlinked or removed node that has an older one, as gossip does not reach it. */
     private void sendStateIfBehind(Heartbeat heartbeat) {
-        if ((link.isRemoved() || !heartbeat.state().isLinked()) && heartbeat.clusterState() < node.states().number()) {
+        if ((link.isRemoved() || !heartbeat.state().isLinked())
+                && heartbeat.clusterState() < node.states().number()) {
             node.states().sendTo(link);
         }
     }
@@ -127,7 +128,8 @@ final class Handshake {
     private void verifyDirectory(Heartbeat heartbeat) {
         if (isReplyPending) {
             String reason = "its data directory is new to node " + services.id() + ", which is checking it";
-            link.sendUnlinked(node.heartbeats().createAnswer(link, heartbeat, Verdict.refused(reason), /* isLinked= */ false));
+            link.sendUnlinked(
+                    node.heartbeats().createAnswer(link, heartbeat, Verdict.refused(reason), /* isLinked= */ false));
         } else {
             isReplyPending = true;
             link.sendUnlinked(node.heartbeats().create(link, /* isLinked= */ false));
@@ -170,7 +172,8 @@ final class Handshake {
             node.staleDisk().markRolledBack(link.id(), theirs);
         }
         if (theirs.dataLost()) {
-            // If this node accepts the member, their settings agree. Only another process with this id explains it then.
+            // If this node accepts the member, their settings agree. Only another process with this id explains it
+            // then.
             isOwnIdInUse |= verdict.accepted();
             node.dataLoss().storeReportedLoss(link.id(), theirs);
         }
@@ -180,7 +183,10 @@ final class Handshake {
             services.stopReason().set(StopReason.Kind.REFUSED, theirs.reason());
         } else if (decision.purges() == Comparison.THIS_NODE_LACKS) {
             // This node has missed tombstone purges. That is also true if it was removed or replaced, so it comes last.
-            node.staleDisk().adoptOrRefuse(response.heartbeat(), () -> comparedIncarnationId = response.heartbeat().incarnationId());
+            node.staleDisk()
+                    .adoptOrRefuse(
+                            response.heartbeat(),
+                            () -> comparedIncarnationId = response.heartbeat().incarnationId());
             if (node.staleDisk().hasRefused()) {
                 node.links().byId().values().forEach(each -> each.unlink(verdict.reason()));
             }
@@ -233,7 +239,8 @@ final class Handshake {
             return;
         }
         // HeartbeatPolicy has accepted this directory: it is the known one, or the first.
-        WriteBatch batch = node.directories().recordLinked(new WriteBatch(), link.id(), DirectoryId.of(heartbeat.directory()));
+        WriteBatch batch =
+                node.directories().recordLinked(new WriteBatch(), link.id(), DirectoryId.of(heartbeat.directory()));
         node.highWaterMarks().addToBatch(batch, link.id(), now);
         node.links().addresses().remember(batch, link);
         if (node.dataLoss().notAcceptedBy().isEmpty()) {

@@ -40,7 +40,7 @@ final class HeartbeatPolicy {
             DirectoryHighWaterMarks directoryHighWaterMarks,
             StaleDiskDetector staleDiskDetector,
             Supplier<ClusterState> clusterState,
- BooleanSupplier mayHaveMissedHeartbeats) {
+            BooleanSupplier mayHaveMissedHeartbeats) {
         this.mayHaveMissedHeartbeats = mayHaveMissedHeartbeats;
         this.clusterState = clusterState;
         this.settings = settings;
@@ -80,7 +80,9 @@ final class HeartbeatPolicy {
                         + ", or was a moment ago: never start a copy of its data directory"));
             }
             Decision decision = directories.decide(link.id(), directory, nowNanos, mayHaveMissedHeartbeats);
-            return decision.isOfKnownDirectory() ? checkNeitherIsStale(link, heartbeat, isCompared, decision) : decision;
+            return decision.isOfKnownDirectory()
+                    ? checkNeitherIsStale(link, heartbeat, isCompared, decision)
+                    : decision;
         } catch (StorageException e) {
             return Decision.of(
                     Verdict.refused("the storage of node " + settings.nodeId() + " cannot be read: " + e.getMessage()));
@@ -90,8 +92,8 @@ final class HeartbeatPolicy {
     /** Checks that neither node runs on an old copy of its directory, which would lack writes or tombstone purges. */
     private Decision checkNeitherIsStale(PeerLink link, Heartbeat heartbeat, boolean isCompared, Decision accepted) {
         if (directoryHighWaterMarks.isRolledBack(link.id(), heartbeat)) {
-            return Decision.of(Verdict.rolledBack(
-                    "node " + settings.nodeId() + " has seen a later state of the data directory of node " + link.id()));
+            return Decision.of(Verdict.rolledBack("node " + settings.nodeId()
+                    + " has seen a later state of the data directory of node " + link.id()));
         }
         Comparison purges = staleDiskDetector.comparePurgeNumbers(heartbeat, isCompared);
         Verdict verdict = purges.verdict(link.id());

@@ -120,7 +120,12 @@ public final class BatchDispatcher {
         private final Boolean[] confirmed;
         private final AtomicInteger unanswered;
 
-        Serving(InboundMessages inbound, Caller caller, Envelope envelope, BatchReplicaRequest batch, List<StoredKey> keys) {
+        Serving(
+                InboundMessages inbound,
+                Caller caller,
+                Envelope envelope,
+                BatchReplicaRequest batch,
+                List<StoredKey> keys) {
             this.inbound = inbound;
             this.caller = caller;
             this.envelope = envelope;
@@ -149,7 +154,13 @@ public final class BatchDispatcher {
                     ? new PutReplicaRequest(
                             batch.store(), entry.key(), entry.set(), batch.sync(), entry.truncated(), List.of())
                     : new GetReplicaRequest(batch.store(), entry.key());
-            inbound.serve(lane, callerWith(response -> answer(index, response)), envelope, keys.get(index), single, arrivedNanos);
+            inbound.serve(
+                    lane,
+                    callerWith(response -> answer(index, response)),
+                    envelope,
+                    keys.get(index),
+                    single,
+                    arrivedNanos);
         }
 
         private Caller callerWith(Consumer<Message.Response> responses) {
@@ -183,7 +194,10 @@ public final class BatchDispatcher {
     }
 
     private <T, R> CompletableFuture<List<R>> byLane(
-            List<T> items, Function<T, StoredKey> keyOf, PartStarter<T, R> starter, Function<Throwable, R> resultOfFailure) {
+            List<T> items,
+            Function<T, StoredKey> keyOf,
+            PartStarter<T, R> starter,
+            Function<Throwable, R> resultOfFailure) {
         Batch batch = new Batch();
         CompletableFuture<List<R>> results = Scatter.gather(
                 items,

@@ -96,11 +96,16 @@ final class InboundMessages {
     }
 
     /** Serves a request on its lane. {@code key} is null if the request concerns a whole partition. */
-    void serve(NodeLane lane, Caller caller, Envelope envelope, @Nullable StoredKey key, Message.Request request, long arrivedNanos) {
+    void serve(
+            NodeLane lane,
+            Caller caller,
+            Envelope envelope,
+            @Nullable StoredKey key,
+            Message.Request request,
+            long arrivedNanos) {
         // Read "dropping" before the placement. A drop changes the placement and then clears "dropping", so in this
         // order at least one of the two checks notices it.
-        boolean isDropping =
-                key != null && services.stores().dropping().contains(key.store());
+        boolean isDropping = key != null && services.stores().dropping().contains(key.store());
         // The placement may have changed while the request was queued. A write under the old placement could miss a
         // new primary that has already copied the partition from this node.
         if (isDropping || envelope.placement() != membership.placementDigest()) {

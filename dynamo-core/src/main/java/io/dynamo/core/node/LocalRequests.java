@@ -42,7 +42,12 @@ public final class LocalRequests {
     private final OperationLimit limit;
     private final BooleanSupplier isClosed;
 
-    LocalRequests(NodeServices services, NodeLanes lanes, LaneWatchdog watchdog, OperationLimit limit, BooleanSupplier isClosed) {
+    LocalRequests(
+            NodeServices services,
+            NodeLanes lanes,
+            LaneWatchdog watchdog,
+            OperationLimit limit,
+            BooleanSupplier isClosed) {
         this.services = services;
         this.lanes = lanes;
         this.watchdog = watchdog;
@@ -122,25 +127,31 @@ public final class LocalRequests {
         StoredKey storedKey = services.storedKeyOf(store, key);
         NodeLane lane = lanes.of(storedKey.partition());
         StorePolicy policy = lane.services().policy(store);
-        return runOn(lane, plan.timeoutNanos(), plan.isForClient(), /* isWrite= */ true, result -> {
-            if (isDropped(store, generation)) {
-                DynamoException refusal = Coordinator.dropped(store);
-                result.completeExceptionally(command.isRetry() ? Failures.asUnknown(command.id(), refusal) : refusal);
-            } else {
-                CompletableFuture<CoordinatedWrite> written = new CompletableFuture<>();
-                var unused = written.whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(failure);
-                    } else if (!result.complete(done)) {
-                        // The watchdog has reported the outcome as unknown, so the caller may retry.
-                        lane.lane()
-                                .executeLater(
-                                        () -> lane.coordinator().rememberWriteId(storedKey, command.id(), written));
+        return runOn(
+                lane,
+                plan.timeoutNanos(),
+                plan.isForClient(),
+                /* isWrite= */ true,
+                result -> {
+                    if (isDropped(store, generation)) {
+                        DynamoException refusal = Coordinator.dropped(store);
+                        result.completeExceptionally(
+                                command.isRetry() ? Failures.asUnknown(command.id(), refusal) : refusal);
+                    } else {
+                        CompletableFuture<CoordinatedWrite> written = new CompletableFuture<>();
+                        var unused = written.whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (!result.complete(done)) {
+                                // The watchdog has reported the outcome as unknown, so the caller may retry.
+                                lane.lane()
+                                        .executeLater(() ->
+                                                lane.coordinator().rememberWriteId(storedKey, command.id(), written));
+                            }
+                        });
+                        lane.coordinator().put(policy, storedKey, command, plan, written);
                     }
                 });
-                lane.coordinator().put(policy, storedKey, command, plan, written);
-            }
-        });
     }
 
     /** Returns whether a store is being dropped, or has been since the caller saw {@code generation}. */
@@ -201,7 +212,8 @@ public final class LocalRequests {
                 return;
             }
             try {
-                if (!services.backlog().admit(services.runtime().nanoTime() - queuedNanos, Math.max(0, timeoutNanos), isWrite)) {
+                if (!services.backlog()
+                        .admit(services.runtime().nanoTime() - queuedNanos, Math.max(0, timeoutNanos), isWrite)) {
                     limit.countRejected();
                     result.completeExceptionally(new OverloadedException(
                             "the node could not begin the request in time: retry later", OperationLimit.RETRY_AFTER));
@@ -238,7 +250,8 @@ public final class LocalRequests {
         if (isClosed.getAsBoolean()) {
             result.completeExceptionally(new UnavailableException("node " + services.id() + " is closed"));
         } else if (!services.stopReason().isEmpty()) {
-            result.completeExceptionally(new UnavailableException("node " + services.id() + " stopped: " + services.stopReason().get()));
+            result.completeExceptionally(new UnavailableException("node " + services.id() + " stopped: "
+                    + services.stopReason().get()));
         } else {
             return true;
         }

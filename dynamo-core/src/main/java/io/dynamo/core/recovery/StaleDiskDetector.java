@@ -57,8 +57,11 @@ public final class StaleDiskDetector {
             return switch (this) {
                 case NONE -> Verdict.refused("waiting for its purge progress");
                 case COMPLETE -> Verdict.ACCEPTED;
-                case THIS_NODE_LACKS -> Verdict.refused("a new or restored data directory lacks the cluster's purge history");
-                case MEMBER_LACKS -> Verdict.refused("the data directory of node " + member + " is new, or a snapshot from before a purge");
+                case THIS_NODE_LACKS ->
+                    Verdict.refused("a new or restored data directory lacks the cluster's purge history");
+                case MEMBER_LACKS ->
+                    Verdict.refused(
+                            "the data directory of node " + member + " is new, or a snapshot from before a purge");
             };
         }
     }
@@ -171,7 +174,9 @@ public final class StaleDiskDetector {
             return Comparison.THIS_NODE_LACKS;
         }
         // The reverse check: the member lacks a round. It checks that itself, but one may have committed here since.
-        return !heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs) ? Comparison.MEMBER_LACKS : Comparison.COMPLETE;
+        return !heartbeat.state().isLinked() && purges.hasCommitMissingFrom(theirs)
+                ? Comparison.MEMBER_LACKS
+                : Comparison.COMPLETE;
     }
 
     private boolean mayAdopt() {

@@ -82,7 +82,11 @@ class MonitoringServerTest {
     void metrics_ofANodeThatStoppedItself_reportAFailure() {
         try (LocalCluster cluster = DynamoNode.local(1, CONFIG)) {
             server.monitor(cluster.node("a"));
-            ((EmbeddedNode) cluster.node("a")).core().services().stopReason().markBroken(new IllegalStateException("a bug"));
+            ((EmbeddedNode) cluster.node("a"))
+                    .core()
+                    .services()
+                    .stopReason()
+                    .markBroken(new IllegalStateException("a bug"));
 
             assertThat(get("/metrics").body()).contains("dynamo_failed{node=\"a\"} 1.0");
         }

@@ -150,7 +150,9 @@ final class ConvergencePhase {
 
     private String problem(String id) {
         NodeCore core = cluster.core(id);
-        return core == null ? "down" : core.health().problem() + " " + core.nodeHealth().recoveryProgress();
+        return core == null
+                ? "down"
+                : core.health().problem() + " " + core.nodeHealth().recoveryProgress();
     }
 
     /** The checks below rely on the configured N. */

@@ -61,7 +61,8 @@ class BackgroundWorkTest {
             assertThat(cluster.node("a").status().getRecovery().getPartitions()).isEqualTo(8);
             cluster.time.runUntil(() -> work(cluster).getComparisonsRunning() > 0, TestCluster.SECOND.multipliedBy(2));
             cluster.network.heal();
-            cluster.time.runUntil(() -> cluster.core("a").nodeHealth().recoveryProgress().isEmpty(), Duration.ofSeconds(60));
+            cluster.time.runUntil(
+                    () -> cluster.core("a").nodeHealth().recoveryProgress().isEmpty(), Duration.ofSeconds(60));
             assertThat(work(cluster).getComparisonsDone()).isGreaterThanOrEqualTo(16);
         }
     }

@@ -95,8 +95,10 @@ class LaneQueueTest {
 
     private static List<CompletableFuture<CausalContext>> waits(TestCluster cluster, String id, String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        return send(
-                i -> cluster.node(id).core().requests().awaitChange("notes", bytes, CausalContext.EMPTY, 5_000_000_000L, false));
+        return send(i -> cluster.node(id)
+                .core()
+                .requests()
+                .awaitChange("notes", bytes, CausalContext.EMPTY, 5_000_000_000L, false));
     }
 
     @Test

@@ -130,7 +130,8 @@ class EventFeedTest {
 
         cluster.time.run(Duration.ofSeconds(11));
 
-        assertThat(cluster.core("b").services().events().hasSubscriber(RequestDone.class)).isFalse();
+        assertThat(cluster.core("b").services().events().hasSubscriber(RequestDone.class))
+                .isFalse();
         assertThat(fetch(1).getNumber()).as("a new feed").isEqualTo(1);
     }
 
@@ -148,7 +149,8 @@ class EventFeedTest {
         fetch(0);
         List<String> path = List.of("notes/root", "wages/root", "wages/3");
         cluster.core("b")
-                .services().events()
+                .services()
+                .events()
                 .emit(ReplicasCompared.class, (node, at) -> new ReplicasCompared(node, at, 0, "c", 1, path, 1));
 
         assertThat(all(fetch(1), ReplicasCompared.class))

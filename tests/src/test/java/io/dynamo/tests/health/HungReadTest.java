@@ -32,7 +32,8 @@ class HungReadTest {
     /** Runs a script inside a task of the key's lane. The script may let time pass, but must not block. */
     private void whileLaneHangs(Runnable script) {
         int partition = cluster.core(hung)
-                .services().storedKeyOf("notes", "k".getBytes(StandardCharsets.UTF_8))
+                .services()
+                .storedKeyOf("notes", "k".getBytes(StandardCharsets.UTF_8))
                 .partition();
         var task = cluster.core(hung).read(partition, data -> CompletableFuture.runAsync(script, Runnable::run));
         assertThat(task.getNow(null)).isCompleted();

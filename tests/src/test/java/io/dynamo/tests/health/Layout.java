@@ -53,7 +53,8 @@ enum Layout {
     /** Returns the primaries of a key of {@link SequentialCalls}. */
     List<String> primaries(VirtualCluster cluster, String key) {
         NodeCore node = cluster.core("a");
-        int partition = node.services().storedKeyOf(SequentialCalls.STORE, key.getBytes(StandardCharsets.UTF_8))
+        int partition = node.services()
+                .storedKeyOf(SequentialCalls.STORE, key.getBytes(StandardCharsets.UTF_8))
                 .partition();
         return Stream.of(node.routing().preferenceList(partition))
                 .limit(n)

@@ -58,7 +58,8 @@ class TimeSliceTest {
     private void slowDown(int rank) {
         String id = replicas.get(rank);
         int partition = cluster.core(id)
-                .services().storedKeyOf("notes", KEYS.get(0).getBytes(StandardCharsets.UTF_8))
+                .services()
+                .storedKeyOf("notes", KEYS.get(0).getBytes(StandardCharsets.UTF_8))
                 .partition();
         cluster.engine(id).duringRecordReads = () -> {
             long queuedNanos = cluster.time.nowNanos();

@@ -62,7 +62,11 @@ class DamageTest {
             cluster.time.run(REPAIR);
 
             assertThat(cluster.engine("c").entries(KeySpace.RECORDS)).hasSize(KEYS - 1);
-            assertThat(cluster.core("c").nodeHealth().recoveryProgress().orElseThrow().getPartitions())
+            assertThat(cluster.core("c")
+                            .nodeHealth()
+                            .recoveryProgress()
+                            .orElseThrow()
+                            .getPartitions())
                     .isEqualTo(1);
         }
     }

@@ -151,7 +151,9 @@ class GrowingTest extends GrowingCluster {
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try {
             cluster.run(Duration.ofSeconds(2));
-            assertThat(log.toString(StandardCharsets.UTF_8)).as("a refusal may be part of a join").doesNotContain("refused by");
+            assertThat(log.toString(StandardCharsets.UTF_8))
+                    .as("a refusal may be part of a join")
+                    .doesNotContain("refused by");
             repeat("copy of a node", () -> cluster.run(Duration.ofSeconds(10)));
         } finally {
             System.setErr(before);

@@ -104,7 +104,8 @@ class SimulatedClusterTest {
         cluster.wipe("b");
         cluster.restart("b");
         assertThat(cluster.settle()).isTrue();
-        assertThat(cluster.runUntil(() -> cluster.core("b").nodeHealth().recoveryProgress().isEmpty(), Duration.ofSeconds(30)))
+        assertThat(cluster.runUntil(
+                        () -> cluster.core("b").nodeHealth().recoveryProgress().isEmpty(), Duration.ofSeconds(30)))
                 .isTrue();
         cluster.isolate("b");
         assertThat(cluster.await(store("b").get("k", Option.r(1)), SOON).siblings())

@@ -101,7 +101,8 @@ class CompactionTest {
             cluster.network.lose(sent -> sent.touches(fallback) && !sent.touches(other));
             // The low watermark does not rise by itself during a cut.
             cluster.core(other)
-                    .services().lowWatermark()
+                    .services()
+                    .lowWatermark()
                     .raise(cluster.core(other).runtime().wallMillis() + 1);
             cluster.time.run(COMPACTED);
 
@@ -129,7 +130,8 @@ class CompactionTest {
                     sent -> sent.is(GetReplicaRequest.class) && sent.to().equals(fallback));
             assertThat(cluster.hints(fallback).count()).isOne();
             CompletableFuture<CoordinatedRead> read = cluster.core(primary)
-                    .requests().getFromAll(
+                    .requests()
+                    .getFromAll(
                             "text",
                             KEY.getBytes(StandardCharsets.UTF_8),
                             Duration.ofMinutes(1).toNanos());

@@ -154,7 +154,8 @@ class GroupPollTest {
         cluster.core(first)
                 .compareNow(
                         cluster.core(first)
-                                .services().storedKeyOf("notes", TestCluster.TEXT.encode(GROUP))
+                                .services()
+                                .storedKeyOf("notes", TestCluster.TEXT.encode(GROUP))
                                 .partition(),
                         result -> {});
 

@@ -463,7 +463,8 @@ class WatchSimTest {
         var primary = cluster.core(primaries.get(0));
         byte[] key = Codec.utf8().encode("k");
         IntStream.range(0, 100_000)
-                .forEach(i -> primary.requests().awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
+                .forEach(i ->
+                        primary.requests().awaitChange("other", key, CausalContext.EMPTY, SESSION.toNanos(), false));
         watch();
 
         assertThat(primary.requests().awaitChange("other", key, CausalContext.EMPTY, 1, false))

@@ -340,7 +340,8 @@ class VectorPruningTest {
             cluster.time.run(Duration.ofSeconds(30));
 
             cluster.network.lose(missed);
-            cluster.time.runUntil(() -> cluster.core(wiped).nodeHealth().recoveryProgress().isEmpty(), LONG_ENOUGH);
+            cluster.time.runUntil(
+                    () -> cluster.core(wiped).nodeHealth().recoveryProgress().isEmpty(), LONG_ENOUGH);
 
             assertThat(pruned(cluster, wiped)).isEqualTo(1);
             assertThat(cluster.values(wiped, "k")).containsExactly("newest");

@@ -548,7 +548,8 @@ public final class VirtualCluster {
     /** Returns whether a node is recovering from an empty or old disk. */
     public boolean isRecoveringFromDiskLoss(String id) {
         NodeCore core = core(id);
-        return machine(id).wipes > 0 && (core == null || core.nodeHealth().recoveryProgress().isPresent());
+        return machine(id).wipes > 0
+                && (core == null || core.nodeHealth().recoveryProgress().isPresent());
     }
 
     public SimulatedMachine machine(String id) {
