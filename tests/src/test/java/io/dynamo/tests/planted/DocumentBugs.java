@@ -90,6 +90,6 @@ final class DocumentBugs {
                     .in("LowWatermark", "meta.get(MetaKey.LOW_WATERMARK)", "null")
                     .failsTest("LowWatermarkTest", "lowWatermark_survivesARestart_andALostDisk"),
             named("a complete read trusts its own clock")
-                    .in("NodeByteStore", "node.lowWatermark().completeMillis()", "node.runtime().wallMillis()")
+                    .in("NodeByteStore", "services.lowWatermark().completeMillis()", "node.runtime().wallMillis()")
                     .failsTest("CompactionTest", "updateThroughANodeWhoseClockIsAhead_compactsNoRecentChange"));
 }
