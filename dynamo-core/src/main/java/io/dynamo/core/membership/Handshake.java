@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>The checks also reveal a node whose data directory was lost or restored from an old copy. Confined to the control
- * {@link Lane}, except {@link #isOwnIdInUse}.
+ * {@link Lane}, except {@link #isOwnIdInUse} and {@link #unlinkAndWarn}.
  */
 final class Handshake {
 
@@ -195,7 +195,7 @@ final class Handshake {
 
     void refuseRetired() {
         if (link.isLinked()) {
-            link.unlinkAndWarn("its data directory has been replaced");
+            unlinkAndWarn("its data directory has been replaced");
         }
     }
 
@@ -277,7 +277,7 @@ final class Handshake {
         if (decision.purges() == Comparison.THIS_NODE_LACKS || decision.purges() == Comparison.MEMBER_LACKS) {
             link.unlink(decision.verdict().reason());
         } else {
-            link.unlinkAndWarn(decision.verdict().reason());
+            unlinkAndWarn(decision.verdict().reason());
         }
     }
 
@@ -289,11 +289,23 @@ final class Handshake {
             refusedSinceNanos = now;
             isRefusalLogged = false;
         }
-        boolean isNew = link.unlink("refused by " + link + ": " + theirs.reason());
+        String reason = "refused by " + link + ": " + theirs.reason();
+        boolean isNew = link.unlink(reason);
         boolean isSerious = theirs.fatal() || theirs.dataLost() || theirs.rolledBack();
         if ((isNew || !isRefusalLogged) && (isSerious || now - refusedSinceNanos > HeartbeatTiming.TIMEOUT_NANOS)) {
             isRefusalLogged = true;
-            link.warnNotConnected();
+            warn(reason);
         }
+    }
+
+    /** Ends the link, and logs the reason unless it is the same as before. Thread-safe. */
+    void unlinkAndWarn(String reason) {
+        if (link.unlink(reason)) {
+            warn(reason);
+        }
+    }
+
+    private void warn(String reason) {
+        LOG.warn("node {}: not connected to {}: {}", services.id(), link, reason);
     }
 }
