@@ -180,7 +180,7 @@ public final class Option {
 
     /**
      * Marks a put with a context as restoring one sibling from a backup. The higher
-     * {@link io.dynamo.api.admin.RestoreLimits} then apply instead of {@code limits.siblings-bytes} and
+     * {@link io.dynamo.spi.internal.RestoreLimits} then apply instead of {@code limits.siblings-bytes} and
      * {@code limits.siblings-max}. This is necessary because a key can grow beyond the normal limits when replicas are
      * merged.
      *

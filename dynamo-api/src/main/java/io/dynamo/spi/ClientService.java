@@ -4,6 +4,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
+import io.dynamo.spi.internal.ByteStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -27,6 +28,7 @@ public interface ClientService {
      * @param executor the executor on which requests complete; its tasks do not block
      * @throws IllegalArgumentException if the name is not valid, or the store has another mode
      */
+    @SuppressWarnings("exports") // Only the library's own transport calls it.
     ByteStore store(String name, StoreMode mode, Executor executor);
 
     /** {@return the mode of a store, siblings or last write wins} Cheap enough to call for each request. */

@@ -1,6 +1,7 @@
 package io.dynamo.spi;
 
 import io.dynamo.api.DynamoConfig.Setting;
+import io.dynamo.spi.internal.ConfigUnits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,7 +3,7 @@
  * notice.
  *
  * <p>{@link io.dynamo.internal.store.Stores} puts codecs, merging, deadlines and {@code update} on top of a
- * {@link io.dynamo.spi.ByteStore}. The application's code runs on its own thread in blocking calls, and on callback
+ * {@link io.dynamo.spi.internal.ByteStore}. The application's code runs on its own thread in blocking calls, and on callback
  * threads in asynchronous ones; never on a thread of the node or of the network.
  *
  * <pre>{@code

@@ -13,7 +13,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.client.proto.OpenResponse;
 import io.dynamo.proto.Mode;
-import io.dynamo.spi.TokenLayout;
+import io.dynamo.spi.internal.TokenLayout;
 import io.dynamo.testsupport.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;

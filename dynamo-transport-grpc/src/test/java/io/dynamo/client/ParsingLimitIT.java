@@ -21,7 +21,7 @@ import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.internal.admin.ProtoFrame;
-import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.internal.ByteStore;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;

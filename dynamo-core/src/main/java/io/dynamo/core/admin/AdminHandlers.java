@@ -15,7 +15,7 @@ import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Subtree;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.AdminResponse.Batch;
-import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.internal.ByteStore;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;

@@ -28,7 +28,7 @@ import io.dynamo.proto.ClusterStatus;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.proto.PartitionSize;
 import io.dynamo.proto.RecoveryProgress;
-import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.internal.ByteStore;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -33,7 +33,7 @@ import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.internal.ForeignText;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.dynamo.core.config;
 
 import io.dynamo.internal.Library;
-import io.dynamo.spi.ConfigUnits;
 import io.dynamo.spi.PluginConfig;
+import io.dynamo.spi.internal.ConfigUnits;
 import java.util.List;
 
 /**

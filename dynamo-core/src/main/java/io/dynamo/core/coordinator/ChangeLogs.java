@@ -6,7 +6,7 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse.Change;
-import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.internal.KeyGroups;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -20,7 +20,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.internal.operation.OperationLimit;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -13,7 +13,7 @@ import io.dynamo.core.wire.Message.Response;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
-import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.internal.KeyGroups;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -8,7 +8,7 @@ import io.dynamo.core.ring.Ring;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.store.ScanPosition;
-import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.internal.KeyGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

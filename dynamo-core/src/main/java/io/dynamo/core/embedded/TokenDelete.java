@@ -8,8 +8,8 @@ import io.dynamo.api.document.Document;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.versioning.ContextTokens.Seen;
 import io.dynamo.internal.operation.TombstoneMetadata;
-import io.dynamo.spi.ByteStore.Siblings;
-import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Siblings;
+import io.dynamo.spi.internal.ByteStore.Write;
 import java.util.List;
 import java.util.Optional;
 

@@ -20,7 +20,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Scatter;
-import io.dynamo.spi.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.dynamo.core.peer.RequestHandlers;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.PurgeLane;
-import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.internal.KeyGroups;
 
 /**
  * Groups a {@link Lane} and the services that run only on it.

@@ -1,6 +1,5 @@
 package io.dynamo.core.node;
 
-import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.NodeSettings.StoreDurability;
@@ -13,6 +12,7 @@ import io.dynamo.core.tombstone.PurgePolicy;
 import io.dynamo.core.tombstone.Tombstones;
 import io.dynamo.core.versioning.Truncation;
 import io.dynamo.spi.Durability;
+import io.dynamo.spi.internal.RestoreLimits;
 import java.time.Duration;
 
 /** Derives each store's policy, and the purge policy, from store definitions and settings. Thread-safe. */

@@ -2,7 +2,7 @@ package io.dynamo.core.recovery;
 
 import io.dynamo.core.datadir.DirectoryId;
 import io.dynamo.core.recovery.DirectoryTable.Entry;
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
-import io.dynamo.spi.Hashes;
 import io.dynamo.spi.StorageException;
+import io.dynamo.spi.internal.Hashes;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.api.admin.RestoreLimits;
+import io.dynamo.spi.internal.RestoreLimits;
 
 /**
  * Defines how requests of one store are coordinated.

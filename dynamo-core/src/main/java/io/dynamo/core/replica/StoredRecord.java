@@ -6,9 +6,9 @@ import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.spi.Hashes;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.spi.internal.Hashes;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 

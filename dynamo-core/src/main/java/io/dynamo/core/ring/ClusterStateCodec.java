@@ -5,7 +5,7 @@ import io.dynamo.core.ring.ClusterState.Member;
 import io.dynamo.core.ring.ClusterState.Phase;
 import io.dynamo.core.ring.ClusterState.Standing;
 import io.dynamo.spi.Address;
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,7 +1,7 @@
 package io.dynamo.core.ring;
 
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,7 +1,7 @@
 package io.dynamo.core.ring;
 
-import io.dynamo.spi.Hashes;
-import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.internal.Hashes;
+import io.dynamo.spi.internal.KeyGroups;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -2,8 +2,8 @@ package io.dynamo.core.versioning;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
-import io.dynamo.spi.SealingContext;
-import io.dynamo.spi.TokenLayout;
+import io.dynamo.spi.internal.SealingContext;
+import io.dynamo.spi.internal.TokenLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -3,7 +3,7 @@ package io.dynamo.core.versioning;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.inspect.NodeEvent;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,6 @@ import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MembershipChange;
-import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreQuorum;
@@ -17,6 +16,7 @@ import io.dynamo.proto.MembershipMember;
 import io.dynamo.proto.Mode;
 import io.dynamo.proto.PartitionMove;
 import io.dynamo.proto.StoreSettings;
+import io.dynamo.spi.internal.RestoreLimits;
 
 /** Converts members, stores and changes of the cluster, between the API and protobuf. */
 public final class MembershipMapper {

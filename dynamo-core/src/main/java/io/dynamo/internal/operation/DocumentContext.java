@@ -2,8 +2,8 @@ package io.dynamo.internal.operation;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.document.Document;
-import io.dynamo.spi.ByteStore.Siblings;
-import io.dynamo.spi.SealingContext;
+import io.dynamo.spi.internal.ByteStore.Siblings;
+import io.dynamo.spi.internal.SealingContext;
 
 /**
  * A context that also holds the documents (CRDT values) of its read. A delete records in its {@link TombstoneMetadata}

@@ -7,7 +7,7 @@ import io.dynamo.api.QuorumException;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
-import io.dynamo.spi.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package io.dynamo.internal.operation;
 import io.dynamo.api.Context;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
-import io.dynamo.spi.SealingContext;
+import io.dynamo.spi.internal.SealingContext;
 
 /**
  * The context that the put of a document returns. Like that of a {@link DocumentContext}, its token carries the

@@ -7,8 +7,8 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
-import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.internal.ByteStore;
+import io.dynamo.spi.internal.ByteStore.Siblings;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 

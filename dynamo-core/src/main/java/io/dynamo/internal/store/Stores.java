@@ -17,7 +17,7 @@ import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.internal.update.FailedUpdates;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.internal.watch.Watches;
-import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.internal.ByteStore;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-/** Implements {@link io.dynamo.api.Store} on a {@link io.dynamo.spi.ByteStore}. The only package that knows all the others. */
+/** Implements {@link io.dynamo.api.Store} on a {@link io.dynamo.spi.internal.ByteStore}. The only package that knows all the others. */
 @NullMarked
 package io.dynamo.internal.store;
 

@@ -2,9 +2,9 @@ package io.dynamo.internal.update;
 
 import io.dynamo.api.document.Document.Dot;
 import io.dynamo.internal.operation.Operation;
-import io.dynamo.spi.ByteStore.Sibling;
-import io.dynamo.spi.ByteStore.Siblings;
-import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Sibling;
+import io.dynamo.spi.internal.ByteStore.Siblings;
+import io.dynamo.spi.internal.ByteStore.Write;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

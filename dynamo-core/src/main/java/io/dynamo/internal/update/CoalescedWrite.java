@@ -2,7 +2,7 @@ package io.dynamo.internal.update;
 
 import io.dynamo.api.RequestOptions;
 import io.dynamo.internal.update.UpdateQueue.Turn;
-import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Write;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

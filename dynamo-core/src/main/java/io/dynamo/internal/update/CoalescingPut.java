@@ -8,7 +8,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.operation.Step;
-import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Write;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

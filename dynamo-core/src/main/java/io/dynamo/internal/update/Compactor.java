@@ -2,7 +2,7 @@ package io.dynamo.internal.update;
 
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.Step;
-import io.dynamo.spi.ByteStore.CompleteRead;
+import io.dynamo.spi.internal.ByteStore.CompleteRead;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

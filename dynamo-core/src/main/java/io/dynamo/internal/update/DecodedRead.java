@@ -5,7 +5,7 @@ import io.dynamo.api.document.DocumentValue;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.operation.TypedReadResult;
-import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.internal.ByteStore.Siblings;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

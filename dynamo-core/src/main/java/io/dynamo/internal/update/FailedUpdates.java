@@ -1,7 +1,7 @@
 package io.dynamo.internal.update;
 
 import io.dynamo.api.WriteId;
-import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Write;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

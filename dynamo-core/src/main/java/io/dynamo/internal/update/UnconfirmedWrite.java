@@ -1,7 +1,7 @@
 package io.dynamo.internal.update;
 
 import io.dynamo.internal.operation.Operation;
-import io.dynamo.spi.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Write;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;

@@ -5,7 +5,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Watch;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
-import io.dynamo.spi.ByteStore.Siblings;
+import io.dynamo.spi.internal.ByteStore.Siblings;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -71,7 +71,7 @@ import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.testsupport.Golden;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -22,7 +22,7 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

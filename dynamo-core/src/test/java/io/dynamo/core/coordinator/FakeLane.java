@@ -1,7 +1,6 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.api.admin.RestoreLimits;
 import io.dynamo.core.config.SettingsReader;
 import io.dynamo.core.datadir.IncarnationStore;
 import io.dynamo.core.handoff.HintQuota;
@@ -25,6 +24,7 @@ import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.internal.RestoreLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;

@@ -6,7 +6,7 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.runtime.SystemRuntime;
-import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.internal.ByteStore;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.dynamo.storage.rocksdb;
 
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

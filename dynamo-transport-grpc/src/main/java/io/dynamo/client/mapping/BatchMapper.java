@@ -3,8 +3,8 @@ package io.dynamo.client.mapping;
 import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
 import io.dynamo.client.proto.BatchResponse;
-import io.dynamo.spi.ByteStore.Fate;
-import io.dynamo.spi.ByteStore.Head;
+import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Head;
 import java.util.Optional;
 
 /**

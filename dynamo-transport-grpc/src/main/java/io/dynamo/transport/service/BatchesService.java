@@ -11,9 +11,9 @@ import io.dynamo.client.proto.BatchResponse;
 import io.dynamo.client.proto.BatchesGrpc;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.WriteOptions;
-import io.dynamo.spi.ByteStore;
-import io.dynamo.spi.ByteStore.Attempt;
-import io.dynamo.spi.ByteStore.Put;
+import io.dynamo.spi.internal.ByteStore;
+import io.dynamo.spi.internal.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Put;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 

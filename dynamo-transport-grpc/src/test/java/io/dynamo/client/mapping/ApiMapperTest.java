@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.dynamo.client.proto.GetResponse;
 import io.dynamo.internal.admin.ProtoFrame;
-import io.dynamo.spi.ByteStore.Sibling;
+import io.dynamo.spi.internal.ByteStore.Sibling;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.dynamo.backup;
 
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

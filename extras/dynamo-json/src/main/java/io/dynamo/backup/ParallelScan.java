@@ -4,7 +4,7 @@ import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
 import io.dynamo.internal.store.ScanPosition;
 import io.dynamo.internal.store.TypedStore;
-import io.dynamo.spi.ByteStore.Page;
+import io.dynamo.spi.internal.ByteStore.Page;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

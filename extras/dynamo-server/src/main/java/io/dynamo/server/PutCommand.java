@@ -9,7 +9,7 @@ import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.store.DocumentStores;
 import io.dynamo.proto.ClusterStatus;
-import io.dynamo.spi.ConfigUnits;
+import io.dynamo.spi.internal.ConfigUnits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.SequenceInputStream;

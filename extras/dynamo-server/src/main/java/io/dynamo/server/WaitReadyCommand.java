@@ -3,7 +3,7 @@ package io.dynamo.server;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.proto.ClusterStatus;
-import io.dynamo.spi.ConfigUnits;
+import io.dynamo.spi.internal.ConfigUnits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.Watch;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.spi.KeyGroups;
+import io.dynamo.spi.internal.KeyGroups;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.dynamo.spring;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.nimbusds.jwt.SignedJWT;
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.text.ParseException;
 import java.util.Base64;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.dynamo.spring;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;

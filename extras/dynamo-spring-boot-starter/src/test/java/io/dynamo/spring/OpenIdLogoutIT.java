@@ -17,7 +17,7 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.dynamo.api.Dynamo;
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import io.dynamo.testsupport.FreePorts;
 import java.net.URI;
 import java.net.http.HttpResponse;

@@ -5,7 +5,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

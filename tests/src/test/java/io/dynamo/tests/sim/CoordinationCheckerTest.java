@@ -10,7 +10,7 @@ import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
-import io.dynamo.spi.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

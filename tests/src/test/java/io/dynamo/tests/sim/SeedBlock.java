@@ -1,6 +1,6 @@
 package io.dynamo.tests.sim;
 
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;

@@ -20,7 +20,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Counters;
-import io.dynamo.spi.ByteStore;
+import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
 import java.lang.reflect.InvocationHandler;

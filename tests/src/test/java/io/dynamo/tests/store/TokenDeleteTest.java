@@ -16,7 +16,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
-import io.dynamo.spi.TokenLayout;
+import io.dynamo.spi.internal.TokenLayout;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.dynamo.testkit.internal;
 
-import io.dynamo.spi.Hashes;
+import io.dynamo.spi.internal.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.spi.internal;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -6,10 +6,6 @@ import java.util.zip.CRC32C;
 
 /**
  * Provides the hash functions and the checksum that nodes, clients and storage engines share. Thread-safe.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class Hashes {
     // Prototypes that are cloned for each use, because looking up an algorithm takes as long as hashing a key.

@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.spi.internal;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses durations and sizes in the configuration, and suggests names for unknown settings.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class ConfigUnits {
 
@@ -68,7 +64,7 @@ public final class ConfigUnits {
     }
 
     /** Formats a size in the largest unit that divides it. */
-    static String text(long bytes) {
+    public static String text(long bytes) {
         if (bytes < 0) {
             throw new IllegalArgumentException("size = " + bytes + "; allowed: at least 0");
         }
@@ -78,7 +74,7 @@ public final class ConfigUnits {
     }
 
     /** Formats a duration in seconds or milliseconds, and in ISO 8601 if neither is exact. */
-    static String text(Duration duration) {
+    public static String text(Duration duration) {
         String text = duration.toNanosPart() == 0
                 ? duration.toSeconds() + "s"
                 : TimeUnit.MILLISECONDS.convert(duration) + "ms";

@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.spi.internal;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
@@ -19,10 +19,6 @@ import javax.crypto.spec.SecretKeySpec;
  * <pre>
  * sealed token = SEALED, length of the token (4 bytes), token, nonce, attachment in AES-GCM
  * </pre>
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public abstract class SealingContext extends Context {
     /** The length of a sealing key. */

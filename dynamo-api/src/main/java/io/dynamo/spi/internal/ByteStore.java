@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.spi.internal;
 
 import io.dynamo.api.Context;
 import io.dynamo.api.Expiry;
@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
  * blocked. A caller that stops waiting cancels the future.
  *
  * <p>Failures are the same as for {@link io.dynamo.api.Store}. They are either thrown or reported through the future.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public interface ByteStore {
     /** The largest number of keys in a batch. */

@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.spi.internal;
 
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -6,10 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the group of a key, which is a prefix in braces: <code>{alice}17</code> is in the group {@code alice}. Nodes
  * and clients hash the group instead of the key, so that the keys of a group share a partition.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class KeyGroups {
     /** The size limit for the changes that one long poll of a group returns. The last change may exceed it. */

@@ -1,18 +1,15 @@
-package io.dynamo.api.admin;
+package io.dynamo.spi.internal;
 
 import java.util.Optional;
 
 /**
  * The raised limits for a key that is restored from a backup, with {@link io.dynamo.api.Option#restored()}.
  *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
  * @param keyBytes {@code limits.key}
  * @param valueBytes {@code limits.value}
  * @param siblings {@link #FACTOR} times {@code limits.siblings-max}
  * @param totalBytes the size of all siblings together: {@link #FACTOR} times {@code limits.siblings-bytes}, but no
  *     more than the nodes can send each other
- * @hidden
  */
 public record RestoreLimits(int keyBytes, int valueBytes, int siblings, int totalBytes) {
 

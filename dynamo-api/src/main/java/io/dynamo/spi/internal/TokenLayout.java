@@ -1,4 +1,4 @@
-package io.dynamo.spi;
+package io.dynamo.spi.internal;
 
 import io.dynamo.api.Context;
 import java.nio.ByteBuffer;
@@ -7,10 +7,6 @@ import java.util.Arrays;
 /**
  * Defines the parts of a context token that clients need to know. A token is its format (1 byte), a summary of the
  * expiry with its length (1 byte) before it, the versions, and a MAC. The format {@link #PLAIN} has no summary.
- *
- * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
- *
- * @hidden
  */
 public final class TokenLayout {
     /** The format of a token that has only versions. */
