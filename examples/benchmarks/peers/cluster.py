@@ -117,7 +117,7 @@ class Cluster(contextlib.AbstractContextManager):
     def run(self, case, seconds):
         """Returns the counts and latencies that Tally.java reports."""
         if case.job:
-            return self._ask(case.job, case.table, self._keys(case), case.value_bytes)
+            return self._ask(case.job, case.table, self._keys(case), case.value_bytes, case.call_keys or self._keys(case))
         if case.command:
             return self._time_command()
         load = "run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate

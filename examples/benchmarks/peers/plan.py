@@ -40,6 +40,7 @@ class Case:
     samples: int = 1
     length: int = 1  # in multiples of --seconds
     job: str = ""  # handles each key once: fill, putAll, getAll, backup or restore
+    call_keys: int = 0  # of each putAll or getAll of a job; 0 is all keys
 
 
 @dataclass(frozen=True)
@@ -105,9 +106,11 @@ PUT_ALL_COLD = Case("putAll-cold", 0, value_bytes=200, job="putAll")
 PUT_ALL = replace(PUT_ALL_COLD, name="putAll", samples=12)  # The compilers are busy for most of them.
 GET_ALL = replace(PUT_ALL_COLD, name="getAll", job="getAll", samples=12)
 LOAD = replace(PUT_ALL_COLD, name="load", keys=200_000)
+# The sizes that an application uses within a request.
+SMALL_CALLS = [replace(case, name=f"{case.name}-{keys}", call_keys=keys, samples=4) for keys in (100, 1000, 10_000) for case in (PUT_ALL, GET_ALL)]
 BACKUP, RESTORE = (replace(LOAD, name=job, job=job) for job in ("backup", "restore"))
 # Each series gets fresh processes, and no warm-up. A job needs those before it, so they run with it.
-SERIES = [[FILL], [PUT_ALL_COLD, PUT_ALL, GET_ALL], [LOAD, BACKUP, RESTORE]]
+SERIES = [[FILL], [PUT_ALL_COLD, PUT_ALL, GET_ALL, *SMALL_CALLS], [LOAD, BACKUP, RESTORE]]
 
 
 def put_and_get(value_bytes, keys, threads=32):
@@ -147,6 +150,7 @@ SUITES = {
         ([LARGE_GET], [DYNAMO, HAZELCAST]),
         (COPIES, [DYNAMO]),
         ([FILL, PUT_ALL_COLD, PUT_ALL, GET_ALL], [DYNAMO, HAZELCAST]),
+        (SMALL_CALLS, [DYNAMO, HAZELCAST]),
         ([BACKUP, RESTORE], [DYNAMO]),
         ([PAUSES, PAUSES_RECORDS, LONG_PAUSES], [DYNAMO, HAZELCAST]),
         ([COMMAND], [DYNAMO]),

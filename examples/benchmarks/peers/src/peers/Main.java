@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.Map;
  *
  * <pre>
  * arguments: STORE NODES FIRST_PORT DIRECTORY (INDEX | client)
- * input:     (fill | putAll | getAll | backup | restore) TABLE KEYS BYTES
+ * input:     (fill | putAll | getAll | backup | restore) TABLE KEYS BYTES KEYS_PER_CALL
  *            run  TABLE KEYS BYTES READ_SHARE THREADS RATE MILLIS
  *            listen KEYS RATE MILLIS (PID_TO_KILL | 0)
  *            allocated
@@ -62,6 +63,17 @@ public final class Main {
         return peer;
     }
 
+    private static List<Map<String, byte[]>> split(Map<String, byte[]> entries, int size) {
+        List<Map<String, byte[]>> parts = new ArrayList<>();
+        entries.forEach((key, value) -> {
+            if (parts.isEmpty() || parts.get(parts.size() - 1).size() == size) {
+                parts.add(new HashMap<>());
+            }
+            parts.get(parts.size() - 1).put(key, value);
+        });
+        return parts;
+    }
+
     private String answer(String[] words) throws Exception {
         if (words[0].equals("allocated")) {
             var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -78,14 +90,16 @@ public final class Main {
                 String.join(" ", words[1], words[2], words[3]),
                 unused -> new Load(peer.table(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3])));
         if (List.of("fill", "putAll", "getAll", "backup", "restore").contains(words[0])) {
-            Map<String, byte[]> entries = words[0].equals("fill") ? null : load.entries();
+            boolean isFill = words[0].equals("fill");
+            List<Map<String, byte[]>> calls = isFill ? List.of() : split(load.entries(), Integer.parseInt(words[4]));
             long keys = Long.parseLong(words[2]);
-            long done = keys;
+            long done = isFill ? keys : 0;
             long start = System.nanoTime();
-            if (entries == null) {
+            if (isFill) {
                 load.fill();
-            } else {
-                done = peer.bulk(words[0], entries);
+            }
+            for (Map<String, byte[]> entries : calls) {
+                done += peer.bulk(words[0], entries);
             }
             return "{\"operations\": %s, \"errors\": %s, \"misses\": 0, \"seconds\": %s}"
                     .formatted(done, keys - done, (System.nanoTime() - start) / 1e9);
