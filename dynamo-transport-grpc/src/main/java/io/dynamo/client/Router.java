@@ -1,15 +1,15 @@
 package io.dynamo.client;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Function;
 import io.dynamo.spi.Address;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Computes the {@link Route} of a request from the cached ring and the health of the nodes (Dynamo §6.4). Thread-safe. */
 final class Router {

@@ -65,7 +65,9 @@ final class BatchWrite extends BatchPart<Fate> {
                 return Fate.NOT_APPLIED;
             }
             coordinator.checkMint(store, key, command);
-            minted = coordinator.replica().mint(key, command, policy, ReplicaRole.PRIMARY, failure -> onCommitted(index, failure == null));
+            minted = coordinator
+                    .replica()
+                    .mint(key, command, policy, ReplicaRole.PRIMARY, failure -> onCommitted(index, failure == null));
         } catch (StorageException | DynamoException e) {
             return Fate.NOT_APPLIED; // A single write finds another coordinator, or reports the failure.
         }
@@ -113,7 +115,10 @@ final class BatchWrite extends BatchPart<Fate> {
                 }
             }
             if (isPrimary && !missing.isEmpty()) {
-                coordinator.handoffs().recordMissedWrite(key.key, missing.stream().map(Peer::id).toList());
+                coordinator
+                        .handoffs()
+                        .recordMissedWrite(
+                                key.key, missing.stream().map(Peer::id).toList());
                 missing.forEach(primary -> coordinator.handoffs().emitStored(key.key, primary.id()));
             }
         }

@@ -3,7 +3,6 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import tools.jackson.databind.json.JsonMapper;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs {@code dynamo dashboard} against node a of a cluster on gRPC. */
 @Tag("deep")
@@ -128,12 +128,13 @@ class DashboardCommandIT {
 
     private JsonNode get(String path) throws Exception {
         URI uri = URI.create(out.toString(StandardCharsets.UTF_8).split(" ", 3)[1] + "stores/carts/api/" + path);
-        return JsonMapper.shared().readTree(http.send(
-                        HttpRequest.newBuilder(uri)
-                                .timeout(Duration.ofSeconds(30))
-                                .build(),
-                        BodyHandlers.ofString())
-                .body());
+        return JsonMapper.shared()
+                .readTree(http.send(
+                                HttpRequest.newBuilder(uri)
+                                        .timeout(Duration.ofSeconds(30))
+                                        .build(),
+                                BodyHandlers.ofString())
+                        .body());
     }
 
     private static void eventually(ThrowingRunnable check) {
