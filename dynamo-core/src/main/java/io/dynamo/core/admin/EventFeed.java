@@ -143,7 +143,7 @@ final class EventFeed {
 
     /** Sets the watched keys. Outdated keys are watched again, because that emits their current record. */
     private void updateWatchedKeys(List<String> keys) {
-        long generation = core.stores().generation(store);
+        long generation = core.services().stores().generation(store);
         if (generation != storeGeneration) {
             // Dropping a store deletes its records without an event for each.
             storeGeneration = generation;
