@@ -26,6 +26,8 @@ public final class Batch {
     public final class Share {
         private final AtomicBoolean isReady = new AtomicBoolean();
 
+        private boolean hasPart; // confined to the lane
+
         private Share() {}
 
         /** Lets the batch go on without waiting for this lane. Does nothing if the lane has added its part. */
@@ -37,6 +39,7 @@ public final class Batch {
 
         /** Adds the lane's part. Runs on that lane. */
         void add(BatchPart<?> part) {
+            hasPart = true;
             uncommittedParts.addAndGet(part.isCommitted() ? 0 : 1);
             ready.add(part);
             if (request.get() == null) {
@@ -52,7 +55,9 @@ public final class Batch {
         }
 
         void onCommitted() {
-            countDown(uncommittedParts);
+            if (hasPart) {
+                countDown(uncommittedParts);
+            }
         }
     }
 

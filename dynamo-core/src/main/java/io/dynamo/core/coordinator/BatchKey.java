@@ -38,7 +38,7 @@ final class BatchKey {
     }
 
     long messageBytes() {
-        return ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
+        return (long) ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
     }
 
     /**

@@ -129,6 +129,8 @@ abstract class BatchPart<R> extends CoordinatedRequest {
 
     final void submit() {
         requests.add(this);
+        // The request ends at about the same deadline, and must first report the keys that have their quorum.
+        wakeNanos = deadlineNanos + timing.resendNanos();
         requests.wakeBy(wakeNanos);
         if (keys.isEmpty() || requests.isFull()) {
             onClose();

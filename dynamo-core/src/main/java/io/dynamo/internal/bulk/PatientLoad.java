@@ -3,6 +3,7 @@ package io.dynamo.internal.bulk;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.update.BatchWriter;
 import java.time.Duration;
@@ -43,14 +44,13 @@ public record PatientLoad(
                 writers.stream().mapToLong(BatchWriter::timeoutNanos).min().orElse(0);
         var patienceNanos = OptionalLong.of(TimeUnit.NANOSECONDS.convert(patience));
         var limits = new Bulk.Limits(timeoutNanos, patienceNanos, keysMax, bytesMax);
-        Bulk bulk = new Bulk(
-                environment,
-                "of a backup",
-                Verb.PUT_ALL,
-                limits,
-                new Option[0],
-                tasks,
-                () -> writers.forEach(BatchWriter::flush));
+        Runnable flush = () -> writers.forEach(BatchWriter::flush);
+        Bulk bulk;
+        try {
+            bulk = new Bulk(environment, "of a backup", Verb.PUT_ALL, limits, new Option[0], tasks, flush);
+        } catch (UnavailableException closed) {
+            return Optional.of(closed); // only the caller knows whether its earlier loads have written
+        }
         try {
             while (true) {
                 Optional<CompletableFuture<Void>> next = bulk.advance(bulk.runtime::isInterrupted);

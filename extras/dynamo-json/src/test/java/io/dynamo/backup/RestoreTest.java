@@ -379,6 +379,21 @@ class RestoreTest {
     }
 
     @Test
+    void close_betweenAWriteAndItsVerification_isNotReportedAsNotApplied() {
+        Restore restore = Restore.from(file).store("carts").key("changed").overwrite();
+
+        assertThatThrownBy(() -> restore.onProgress(progress -> {
+                            if (progress.step().equals("restoring")) {
+                                node.close();
+                            }
+                        })
+                        .into(node))
+                .isInstanceOfSatisfying(
+                        UnavailableException.class,
+                        failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
+    }
+
+    @Test
     void interrupt_stopsTheRestore_andTheNextRunCompletesIt() throws IOException {
         Restore restore = Restore.from(file).store("carts").as("monday");
 

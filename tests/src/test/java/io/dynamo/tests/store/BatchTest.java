@@ -270,6 +270,22 @@ class BatchTest {
         assertThat(messagesToWrite("large", /* valueBytes= */ 8_000)).isEqualTo(4);
     }
 
+    @Test
+    void batch_thatTimesOut_stillReportsTheKeysThatHaveTheirQuorum() {
+        List<Put> puts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            WriteId id = new WriteId(cluster.core("a").services().clock().millis(), i);
+            puts.add(new Put("k" + i, new Write(new byte[8_000], Context.none(), null, id, Attempt.FIRST, 0, null)));
+        }
+        // Each primary gets two messages, and only the one with k0 arrives.
+        cluster.network.lose(sent -> sent.message() instanceof BatchReplicaRequest batch
+                && batch.entries().stream().noneMatch(entry -> entry.key()[1] == '0'));
+
+        List<Fate> fates = await(bytes().writeBatch(puts, RequestOptions.NONE, TestCluster.SECOND.toNanos()));
+
+        assertThat(fates).startsWith(Fate.STORED).contains(Fate.UNKNOWN);
+    }
+
     private long messagesToWrite(String prefix, int valueBytes) {
         List<Put> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
