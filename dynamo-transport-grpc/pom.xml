@@ -73,14 +73,14 @@
           <importPaths>
             <importPath>${project.basedir}/../dynamo-api/src/main/protobuf</importPath>
           </importPaths>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${protoc-gen-grpc-java.version}</version>
+              <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
       </plugin>
       <plugin>

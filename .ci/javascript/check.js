@@ -1,13 +1,13 @@
 // Runs ESLint on all JavaScript files but those in older-files.txt, and TypeScript's checker on those that are not tests.
-import { readdirSync, readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import js from "@eslint/js";
 import { ESLint } from "eslint";
 import globals from "globals";
-import ts from "typescript";
 
-const here = fileURLToPath(new URL(".", import.meta.url));
+const here = import.meta.dirname;
 const root = join(here, "../..");
 const SKIPPED = [".git", "node_modules", "target"];
 const TEST = /(^|\/)src\/test\/|\.test\.[cm]?js$/;
@@ -43,15 +43,15 @@ async function lint(files) {
 
 /** @param {string[]} files */
 function checkTypes(files) {
-  const paths = files.map((file) => join(root, file));
-  const program = ts.createProgram(paths, {
+  const compilerOptions = {
     allowJs: true,
     checkJs: true,
     strict: true,
     noEmit: true,
-    target: ts.ScriptTarget.ES2022,
-    module: ts.ModuleKind.Preserve,
-    moduleDetection: ts.ModuleDetectionKind.Force,
+    target: "es2024",
+    lib: ["esnext", "dom"],
+    module: "preserve",
+    moduleDetection: "force",
     types: ["node"],
     typeRoots: [join(here, "node_modules/@types")],
     // The example serves its own scripts and the dashboard's from one directory.
@@ -59,17 +59,16 @@ function checkTypes(files) {
       join(root, "extras/dynamo-dashboard/src/main/resources/io/dynamo/dashboard/page"),
       join(root, "examples/dashboard/src/main/resources/io/dynamo/examples/dashboard/page"),
     ],
-  });
-  // Asking file by file leaves out the errors in older files that these import.
-  const errors = paths.flatMap((path) => ts.getPreEmitDiagnostics(program, program.getSourceFile(path)));
-  return ts.formatDiagnostics(ts.sortAndDeduplicateDiagnostics(errors), {
-    getCurrentDirectory: () => root,
-    getCanonicalFileName: (name) => name,
-    getNewLine: () => "\n",
-  });
+  };
+  using project = mkdtempDisposableSync(join(tmpdir(), "dynamo-types-"));
+  writeFileSync(join(project.path, "tsconfig.json"), JSON.stringify({ compilerOptions, files: files.map((file) => join(root, file)) }));
+  const tsc = spawnSync(join(here, "node_modules/.bin/tsc"), ["--project", project.path, "--pretty", "false"], { cwd: root, encoding: "utf8" });
+  if (tsc.error || tsc.signal) throw tsc.error ?? new Error(`tsc has ended with ${tsc.signal}`);
+  // Each error begins a line with its file. Those in the older files that these import are left out.
+  return tsc.stderr + tsc.stdout.split(/^(?=\S)/m).filter((error) => !older.includes(error.split("(")[0])).join("");
 }
 
-const older = readFileSync(join(here, "older-files.txt"), "utf8").split("\n");
+const older = readFileSync(join(here, "older-files.txt"), "utf8").split("\n").filter(Boolean);
 const files = scripts("").filter((file) => !older.includes(file));
 const report = (await lint(files)) + checkTypes(files.filter((file) => !TEST.test(file)));
 process.stderr.write(report);

@@ -30,8 +30,7 @@ jobs:
           "run deep -Dit.test=*IT,!io/dynamo/server/**/*IT"]'
           || '["setup && .ci/check-release", "nightly library",
           "nightly storage", "nightly network", "nightly simulation", "nightly processes", "nightly examples",
-          "nightly upgrade", "nightly compatibility", "nightly portability", "nightly virtual-threads", "nightly coverage",
-          "nightly network -Dgrpc.version=1.85.1"]') }}
+          "nightly upgrade", "nightly compatibility", "nightly portability", "nightly coverage"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: ${{ github.event_name == 'schedule' && 90 || 40 }}
     # The scripts install Debian's packages, and start a container engine of their own.
@@ -44,7 +43,7 @@ jobs:
       run:
         shell: bash
     steps:
-      - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates git procps
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git libatomic1 procps
       - uses: actions/checkout@v4
         with:
           # The upgrade test builds an earlier commit.
@@ -56,14 +55,7 @@ jobs:
         with:
           path: ${{ env.MAVEN_REPOSITORY }}
           key: maven-${{ matrix.script == 'run lint' && 'lint' || 'test' }}-${{ hashFiles('**/pom.xml') }}
-      - if: matrix.script == 'nightly portability' || matrix.script == 'nightly virtual-threads'
-        uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          # The last one becomes the default.
-          java-version: |
-            21
-            25
+      - uses: ./.github/actions/tools
       - if: matrix.script == 'nightly compatibility'
         uses: gradle/actions/setup-gradle@v4
         with:
@@ -88,11 +80,7 @@ jobs:
       KUBECONFIG: /tmp/kubeconfig
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/tools
       - run: sudo apt-get update -q && sudo apt-get install -q -y --no-install-recommends prometheus
       - run: mvn -B -ntp -DskipTests -pl extras/dynamo-server -am package
       - run: docker build -t dynamo:0.1.0 extras/dynamo-server
@@ -105,19 +93,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: ubuntu-latest, java: 25 }
-          - { os: windows-latest, java: 17 }
-          - { os: macos-latest, java: 21 }
+        os: [ubuntu-latest, windows-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
+      - uses: ./.github/actions/tools
       - run: mvn -B -ntp verify
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -18,8 +18,9 @@ jobs:
     # Debian has Chromium as an ordinary package.
     container: debian:bookworm
     steps:
-      - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates git openjdk-17-jdk-headless maven nodejs chromium
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends ca-certificates curl git libatomic1 chromium
       - uses: actions/checkout@v4
+      - uses: ./.github/actions/tools
       - run: examples/dashboard/build-site
         env:
           REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}/blob/main/

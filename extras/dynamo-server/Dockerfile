@@ -1,5 +1,5 @@
 # The command dynamo, as mvn package has built it. deploy/README.md says how to run it.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 RUN useradd --uid 10001 --no-create-home dynamo && install -d -o dynamo /data /backups
 COPY target/lib /opt/dynamo/lib
 COPY target/dynamo.jar deploy/container.conf deploy/pre-stop /opt/dynamo/

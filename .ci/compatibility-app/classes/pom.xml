@@ -58,12 +58,12 @@
     <dependency>
       <groupId>it.unimi.dsi</groupId>
       <artifactId>fastutil-core</artifactId>
-      <version>8.5.18</version>
+      <version>8.5.19</version>
     </dependency>
     <dependency>
       <groupId>joda-time</groupId>
       <artifactId>joda-time</artifactId>
-      <version>2.15.1</version>
+      <version>2.15.2</version>
     </dependency>
     <dependency>
       <groupId>org.locationtech.jts</groupId>
@@ -100,12 +100,12 @@
     <dependency>
       <groupId>org.immutables</groupId>
       <artifactId>value</artifactId>
-      <version>2.12.2</version>
+      <version>2.12.3</version>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-compiler-embeddable</artifactId>
-      <version>2.2.21</version>
+      <version>2.5.0</version>
     </dependency>
   </dependencies>
 </project>

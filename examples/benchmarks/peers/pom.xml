@@ -60,7 +60,7 @@
         <dependency>
           <groupId>org.mongodb</groupId>
           <artifactId>mongodb-driver-sync</artifactId>
-          <version>5.15.0</version>
+          <version>5.17.0</version>
         </dependency>
       </dependencies>
     </profile>
@@ -75,7 +75,7 @@
         <dependency>
           <groupId>org.apache.cassandra</groupId>
           <artifactId>java-driver-core</artifactId>
-          <version>4.19.3</version>
+          <version>4.19.4</version>
         </dependency>
       </dependencies>
     </profile>

@@ -1,5 +1,8 @@
 package io.dynamo.core.config;
 
+import java.net.MalformedURLException;
+import java.net.URISyntaxException;
+import java.net.URI;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
@@ -75,7 +78,7 @@ record ConfigSource(String name, String text, int depth)
     @Override
     public ConfigObject include(ConfigIncludeContext context, String included) {
         if (included.matches(URL_REGEX)) {
-            return require(included, Stream.of(included), url -> List.of(read(new URL(url))));
+            return require(included, Stream.of(included), url -> List.of(read(url(url))));
         }
         return require(included, withExtensions(included), one -> {
             List<ConfigSource> beside = sibling(one);
@@ -108,10 +111,24 @@ record ConfigSource(String name, String text, int depth)
         if (!name.matches(URL_REGEX)) {
             return ifExists(Path.of(name).resolveSibling(included));
         }
+        // A URI resolves nothing against a jar: URL, so only the path inside the jar is used.
+        int start = name.lastIndexOf("!/") + 1;
         try {
-            return List.of(read(new URL(new URL(name), included)));
+            return List.of(read(url(name.substring(0, start) + uri(name.substring(start)).resolve(uri(included)))));
         } catch (FileNotFoundException e) {
             return List.of();
+        }
+    }
+
+    private static URL url(String text) throws IOException {
+        return uri(text).toURL();
+    }
+
+    private static URI uri(String text) throws IOException {
+        try {
+            return new URI(text.replace(" ", "%20").replace('\\', '/'));
+        } catch (URISyntaxException e) {
+            throw new MalformedURLException(e.getMessage());
         }
     }
 

@@ -10,7 +10,6 @@ import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.FreePorts;
-import io.dynamo.testsupport.Jdk25;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +46,8 @@ class BlockedLogIT {
     /** The JDK writes its warnings about native code and {@code Unsafe} directly to the pipe. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void server_onJdk25_starts_andServes(boolean isUnsafeDenied) {
+    void server_thatMakesTheJdkWarn_starts_andServes(boolean isUnsafeDenied) {
         List<String> java = new ArrayList<>(command("storage.engine=rocksdb"));
-        java.set(0, Jdk25.java());
         if (isUnsafeDenied) {
             java.add(1, "--sun-misc-unsafe-memory-access=deny");
         }

@@ -28,7 +28,7 @@ final class SessionExchange {
     private final AtomicInteger dispatches = new AtomicInteger();
     private final AtomicBoolean hasUnsentId = new AtomicBoolean();
 
-    /** Guards Spring Session's state of the request. A monitor would pin a virtual thread during the read. */
+    /** Guards Spring Session's state of the request. */
     private final Lock lock = new ReentrantLock();
 
     private final Set<String> endedIds = ConcurrentHashMap.newKeySet();

@@ -33,7 +33,7 @@ final class SessionIndex {
     /** Limits the concurrent deletes that one lookup starts. */
     private static final int DELETES_MAX = 32;
 
-    private static final ThreadLocal<Boolean> LISTS_HANDLES_ONLY = new ThreadLocal<>();
+    private static final ScopedValue<Boolean> LISTS_HANDLES_ONLY = ScopedValue.newInstance();
 
     private final Store<Document> store;
     private volatile IndexResolver<Session> furtherIndexes = session -> Map.of();
@@ -48,12 +48,7 @@ final class SessionIndex {
 
     /** Runs an action whose lookups list even the current request's session by its handle. */
     static <T> T withHandlesOnly(Supplier<T> action) {
-        LISTS_HANDLES_ONLY.set(true);
-        try {
-            return action.get();
-        } finally {
-            LISTS_HANDLES_ONLY.remove();
-        }
+        return ScopedValue.where(LISTS_HANDLES_ONLY, true).call(action::get);
     }
 
     /**
@@ -133,7 +128,7 @@ final class SessionIndex {
     }
 
     private static Optional<String> currentId() {
-        return LISTS_HANDLES_ONLY.get() == null
+        return !LISTS_HANDLES_ONLY.isBound()
                         && RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
                 ? Optional.ofNullable(current.getRequest().getSession(false)).map(HttpSession::getId)
                 : Optional.empty();

@@ -93,7 +93,7 @@ public final class Snippets {
                 .replaceAll("")
                 .replace("Path.of(\"", "Path.of(\"" + directory.toString().replace('\\', '/') + "/")
                 .replaceAll("\\bDynamoNode(?=\\.(open|local)\\()", PatientNodes.class.getName());
-        // Types become members: since JDK 24, a static method of a local class cannot instantiate that class.
+        // Types become members: a static method of a local class cannot instantiate that class.
         String members = TYPE.matcher(body)
                 .results()
                 .map(found -> "static " + found.group() + "\n")

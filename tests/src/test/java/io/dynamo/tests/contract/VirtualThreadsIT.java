@@ -3,7 +3,6 @@ package io.dynamo.tests.contract;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
@@ -34,14 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * An application gives each task a thread, and makes blocking calls. On JDK 17 these are platform threads, and there
- * are fewer of them. {@code .ci/virtual-threads} runs this test on later JDKs.
- */
+/** An application gives each task a virtual thread, and makes blocking calls. */
 @Tag("deep")
 class VirtualThreadsIT {
-    private static final boolean IS_VIRTUAL = Runtime.version().feature() >= 21;
-    private static final int BURST = IS_VIRTUAL ? 10_000 : 1_000;
+    private static final int BURST = 10_000;
     private static final String OK = "ok";
 
     private final GrpcCluster nodes =
@@ -90,7 +85,6 @@ class VirtualThreadsIT {
         assertThat(results).containsOnlyKeys(OK);
     }
 
-    /** On JDK 21, the callers that hold a monitor pin all carrier threads while they are queued. */
     @Test
     void updatesOfDifferentKeys_insideMonitors_doNotStallTheOthers() throws Exception {
         Records<Job> jobs = jobs(embedded);
@@ -107,7 +101,6 @@ class VirtualThreadsIT {
 
     @Test
     void virtualThread_neverRunsTheTasksOfALane() throws Exception {
-        assumeTrue(IS_VIRTUAL);
         try (SystemRuntime runtime = new SystemRuntime("a")) {
             Lane lane = new Lane(runtime, () -> {}, failure -> {});
             CompletableFuture<String> thread = new CompletableFuture<>();
@@ -125,7 +118,7 @@ class VirtualThreadsIT {
     void callers_thatAreInterruptedInTheQueue_keepNoPermits() throws Exception {
         Store<String> store = embedded.store("texts", Codec.utf8(), Reconciler.siblings());
         for (int round = 0; round < 3; round++) {
-            ExecutorService threads = newThreads();
+            ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
             AtomicInteger calls = new AtomicInteger();
             for (int i = 0; i < 800; i++) {
                 String key = round + "-" + i;
@@ -154,16 +147,10 @@ class VirtualThreadsIT {
     /** Runs all tasks at once, and counts how they have ended. */
     private static Map<String, Integer> inThreads(int tasks, IntConsumer task) throws Exception {
         Map<String, Integer> results = new ConcurrentSkipListMap<>();
-        ExecutorService threads = newThreads();
-        // Platform threads start too slowly to make a burst by themselves.
-        CountDownLatch started = new CountDownLatch(IS_VIRTUAL ? 0 : tasks);
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         for (int i = 0; i < tasks; i++) {
             int number = i;
-            threads.execute(() -> {
-                started.countDown();
-                awaitZero(started);
-                results.merge(resultOf(() -> task.accept(number)), 1, Integer::sum);
-            });
+            threads.execute(() -> results.merge(resultOf(() -> task.accept(number)), 1, Integer::sum));
         }
         threads.shutdown();
         assertThat(threads.awaitTermination(90, SECONDS)).as("all tasks ended").isTrue();
@@ -187,13 +174,5 @@ class VirtualThreadsIT {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    private static ExecutorService newThreads() throws ReflectiveOperationException {
-        return IS_VIRTUAL
-                ? (ExecutorService) Executors.class
-                        .getMethod("newVirtualThreadPerTaskExecutor")
-                        .invoke(null)
-                : Executors.newCachedThreadPool();
     }
 }

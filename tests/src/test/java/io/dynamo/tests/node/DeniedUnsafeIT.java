@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.testsupport.ChildProcess;
-import io.dynamo.testsupport.Jdk25;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,10 +18,10 @@ class DeniedUnsafeIT {
     @Test
     void error_namesTheOption_andAVersionThatWorksWithIt(@TempDir Path directory) {
         List<String> command =
-                List.of(Jdk25.java(), DENY, "-cp", System.getProperty("java.class.path"), Application.class.getName());
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), DENY, "-cp", System.getProperty("java.class.path"), Application.class.getName());
         try (ChildProcess application = new ChildProcess(directory, command)) {
             assertThat(application.exitCode()).isEqualTo(1);
-            assertThat(application.output()).contains(DENY, "protobuf-bom</artifactId><version>4.36.");
+            assertThat(application.output()).contains(DENY, "protobuf-bom</artifactId><version>4.37.");
         }
     }
 

@@ -3,7 +3,6 @@ package io.dynamo.tests.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.testkit.internal.SimulationProfile;
-import io.dynamo.testsupport.Jdk25;
 import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,11 +34,6 @@ class SimDeterminismTest {
         Path here = Path.of(System.getProperty("java.home"));
         assertThat(hashesOf(here, "-XX:hashCode=2")).isEqualTo(EXPECTED);
         assertThat(hashesOf(here, "-XX:hashCode=5", "-XX:+UseSerialGC")).isEqualTo(EXPECTED);
-    }
-
-    @Test
-    void sameSeed_onANewerJdk_hasTheSameTrace() {
-        assertThat(hashesOf(Jdk25.home(), "-XX:hashCode=2")).isEqualTo(EXPECTED);
     }
 
     @Test

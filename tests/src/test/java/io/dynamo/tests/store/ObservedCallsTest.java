@@ -75,7 +75,7 @@ class ObservedCallsTest {
     @BeforeEach
     void observe() {
         registry.observationConfig()
-                .observationHandler(new DefaultMeterObservationHandler(meters))
+                .observationHandler(DefaultMeterObservationHandler.builder(meters).build())
                 .observationHandler(new ObservationHandler<>() {
                     @Override
                     public boolean supportsContext(Observation.Context context) {

@@ -52,7 +52,7 @@ final class RequestThreads extends ThreadPoolExecutor {
         ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
         transferring.stream()
                 .limit(Math.max(0, transferring.size() - THREADS_MAX / 2))
-                .filter(thread -> jvm.getThreadInfo(thread.getId()).isInNative())
+                .filter(thread -> jvm.getThreadInfo(thread.threadId()).isInNative())
                 .forEach(Thread::interrupt);
     }
 

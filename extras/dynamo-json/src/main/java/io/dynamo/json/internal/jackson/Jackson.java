@@ -1,5 +1,8 @@
 package io.dynamo.json.internal.jackson;
 
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.SequencedCollection;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -221,7 +224,7 @@ public final class Jackson {
     public static boolean losesOrder(JavaType type, boolean hasNaturalOrder) {
         return type.isTypeOrSubTypeOf(LinkedHashSet.class)
                 || type.isTypeOrSubTypeOf(LinkedHashMap.class)
-                || type.getRawClass().getName().startsWith("java.util.Sequenced")
+                || Set.of(SequencedCollection.class, SequencedSet.class, SequencedMap.class).contains(type.getRawClass())
                 || type.isTypeOrSubTypeOf(PriorityQueue.class)
                 || (!hasNaturalOrder
                         && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class)));
