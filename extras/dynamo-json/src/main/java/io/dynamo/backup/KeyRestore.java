@@ -209,7 +209,7 @@ final class KeyRestore {
             effect = Effect.KEPT;
             return DONE;
         }
-        wanted.checkLimits(target.limits);
+        wanted.checkSiblings(target.limits);
         if (isAhead) {
             documentRestore = new DocumentRestore();
         }

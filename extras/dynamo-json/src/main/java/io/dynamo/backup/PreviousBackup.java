@@ -42,7 +42,8 @@ final class PreviousBackup {
         }
         Map<String, Long> keys = new TreeMap<>();
         try (InputStream content = Files.newInputStream(file);
-                BackupReader reader = new BackupReader(file, content, /* skipsVerification= */ true)) {
+                BackupReader reader =
+                        new BackupReader(file, content, /* skipsVerification= */ true, /* bytesMax= */ 0)) {
             try {
                 for (SavedKey saved = reader.next(); saved != null; saved = reader.next()) {
                     if (!saved.asOf(now).values().isEmpty()

@@ -166,8 +166,8 @@ final class RestoreRun {
         try (BackupReader reader = readFromStart()) {
             restoreAll(() -> {
                 SavedKey saved = next(reader);
-                for (; saved != null && saved.values().isEmpty(); saved = next(reader)) {
-                    recordEffect(Effect.EXPIRED);
+                while (saved != null && skip(saved)) {
+                    saved = next(reader);
                 }
                 return saved;
             });
@@ -181,6 +181,26 @@ final class RestoreRun {
         return new Summary(Collections.unmodifiableMap(effects), completeBefore, List.copyOf(problems));
     }
 
+    /** Counts a key that needs no request, because it has expired or is too large. Returns false for any other. */
+    private boolean skip(SavedKey saved) {
+        Optional<String> excess = saved.excess(limits);
+        if (saved.values().isEmpty()) {
+            recordEffect(Effect.EXPIRED);
+        } else if (excess.isPresent()) {
+            reportProblem(Effect.REFUSED, nameOf(saved), excess.get());
+            recordEffect(Effect.REFUSED);
+        }
+        return saved.values().isEmpty() || excess.isPresent();
+    }
+
+    private void reportProblem(Effect effect, String name, String problem) {
+        String line = effect.name().toLowerCase(Locale.ROOT) + " " + name + ": " + problem;
+        problemListener.accept(line);
+        if (problems.size() < PROBLEMS_MAX) {
+            problems.add(line);
+        }
+    }
+
     private BackupReader readFromStart() throws IOException {
         content.position(0);
         InputStream pass = new FilterInputStream(Channels.newInputStream(content)) {
@@ -188,7 +208,8 @@ final class RestoreRun {
             public void close() {} // the next pass needs the file
         };
         passChecksum.reset();
-        return new BackupReader(file, new CheckedInputStream(pass, passChecksum), skipsVerification);
+        int bytesMax = Math.max(limits.keyBytes(), limits.valueBytes());
+        return new BackupReader(file, new CheckedInputStream(pass, passChecksum), skipsVerification, bytesMax);
     }
 
     /** Returns the next selected key, without its expired values; null at the end of the file. */
@@ -214,6 +235,9 @@ final class RestoreRun {
             PlainValueCheck plainValues = new PlainValueCheck();
             for (SavedKey saved = next(reader); saved != null; saved = next(reader)) {
                 listener.accept(new Progress("checking the file", ++total, /* total= */ 0));
+                if (saved.excess(limits).isPresent()) {
+                    continue; // It may have been truncated, and will be refused.
+                }
                 if (saved.values().size() > 1) {
                     withSiblings.add(saved.store());
                 }
@@ -479,11 +503,7 @@ final class RestoreRun {
         running.remove(name);
         unverified.remove(name);
         if (problem != null) {
-            String line = effect.name().toLowerCase(Locale.ROOT) + " " + name + ": " + problem;
-            problemListener.accept(line);
-            if (problems.size() < PROBLEMS_MAX) {
-                problems.add(line);
-            }
+            reportProblem(effect, name, problem);
         } else if (restore.recordSuccess()) {
             unverified.put(name, restore);
             unverifiedBytes += restore.bytes();

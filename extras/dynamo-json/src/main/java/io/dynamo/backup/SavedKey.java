@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,20 +54,26 @@ record SavedKey(String store, String key, List<Value> values) {
         return new SavedKey(store, entry.key(), values);
     }
 
-    /** Checks the cluster's limits before the first write, so that a key is restored completely or not at all. */
-    void checkLimits(RestoreLimits limits) {
-        checkSize("key", key.getBytes(StandardCharsets.UTF_8).length, limits.keyBytes());
-        values.forEach(value -> checkSize("value", value.bytes.capacity(), limits.valueBytes()));
+    /** Returns the refusal if the key or a value is too large. The reader may have truncated such a one. */
+    Optional<String> excess(RestoreLimits limits) {
+        if (key.getBytes(StandardCharsets.UTF_8).length > limits.keyBytes()) {
+            return Optional.of(excess("key", limits.keyBytes()));
+        }
+        return values.stream()
+                .filter(value -> value.bytes.capacity() > limits.valueBytes())
+                .findAny()
+                .map(_ -> excess("value", limits.valueBytes()));
+    }
+
+    private static String excess(String what, int bytesMax) {
+        return "a " + what + " of more than " + bytesMax + " bytes, which is limits." + what + " (NOT_APPLIED)";
+    }
+
+    /** Checks the limits of siblings before the first write, so that a key is restored completely or not at all. */
+    void checkSiblings(RestoreLimits limits) {
         limits.exceededBy(values.size(), bytes(values)).ifPresent(message -> {
             throw new LimitExceededException(message);
         });
-    }
-
-    private static void checkSize(String limitName, int bytes, int max) {
-        if (bytes > max) {
-            throw new LimitExceededException(
-                    "a " + limitName + " of " + bytes + " bytes; limits." + limitName + " is " + max + " bytes");
-        }
     }
 
     static long bytes(List<Value> values) {

@@ -477,7 +477,7 @@ class BackupTest {
 
     private List<String> keysInFile() throws IOException {
         List<String> keys = new ArrayList<>();
-        try (BackupReader reader = new BackupReader(file, Files.newInputStream(file), false)) {
+        try (BackupReader reader = new BackupReader(file, Files.newInputStream(file), false, Integer.MAX_VALUE)) {
             for (SavedKey saved = reader.next(); saved != null; saved = reader.next()) {
                 keys.add(saved.key());
             }

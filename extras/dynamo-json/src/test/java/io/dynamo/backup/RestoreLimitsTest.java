@@ -100,7 +100,7 @@ class RestoreLimitsTest {
                 assertThat(done.problems())
                         .satisfiesExactlyInAnyOrder(
                                 line -> assertThat(line).contains("files/a-very-long-key", "limits.key"),
-                                line -> assertThat(line).contains("files/long", "1025", "limits.value"),
+                                line -> assertThat(line).contains("files/long", "1024", "limits.value", "NOT_APPLIED"),
                                 line -> assertThat(line).contains("files/many", "33", "limits.siblings-max"),
                                 line -> assertThat(line).contains("files/large", "limits.siblings-bytes"));
             }
@@ -140,22 +140,49 @@ class RestoreLimitsTest {
                 .contains(List.of("1", "2"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"text", "base64"})
+    void valueAboveATenthOfTheHeap_isRefusedAlone_withoutBeingKeptInMemory(String field) throws IOException {
+        write("large", 1, 1);
+        byte[] mebibyte = gzip("x".repeat(1 << 20));
+        try (OutputStream out = Files.newOutputStream(file)) {
+            out.write(gzip("{\"store\":\"files\",\"key\":\"large\",\"values\":[{\"" + field + "\":\""));
+            for (long i = 0; i <= Runtime.getRuntime().maxMemory() / 9 >> 20; i++) {
+                out.write(mebibyte);
+            }
+            out.write(gzip("\"}]}\r\n{\"store\":\"files\",\"key\":\"small\",\"values\":[{\"text\":\"1\"}]}"));
+        }
+
+        Restore.Summary done =
+                Restore.from(file).withoutVerification().allStores().overwrite().into(node);
+
+        assertThat(done.keys()).isEqualTo(Map.of(Restore.Effect.CREATED, 1L, Restore.Effect.REFUSED, 1L));
+        assertThat(done.problems()).singleElement().asString().contains("files/large", "limits.value", "NOT_APPLIED");
+        assertThat(store(node, "files").get("large").value()).contains(bytes("A"));
+    }
+
     @Test
     @Tag("deep")
     void endlessLine_isRefusedBeforeItFillsTheHeap() throws IOException {
-        ByteArrayOutputStream mebibyte = new ByteArrayOutputStream();
-        try (GZIPOutputStream gzip = new GZIPOutputStream(mebibyte)) {
-            gzip.write("x".repeat(1 << 20).getBytes(StandardCharsets.UTF_8));
-        }
+        byte[] sibling = gzip("{\"text\":\"" + "x".repeat(1 << 19) + "\"},");
         try (OutputStream out = Files.newOutputStream(file)) {
-            for (int i = 0; i < 600; i++) {
-                mebibyte.writeTo(out);
+            out.write(gzip("{\"values\":["));
+            for (int i = 0; i < 2_400; i++) {
+                out.write(sibling);
             }
         }
 
         assertThatIOException()
                 .isThrownBy(() -> Restore.from(file).into(node))
                 .withMessageContainingAll("line 1: the line is longer than", "limits.value");
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream zipped = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(zipped)) {
+            gzip.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return zipped.toByteArray();
     }
 
     private void write(String key, int siblings, int length) {
