@@ -11,9 +11,7 @@ import java.util.regex.Pattern;
 public final class Addresses {
 
     private static final int PORT_MAX = 65_535;
-    // The groups: 1 a host name or IPv4 address, 2 an IPv6 address in brackets, 3 one without, 4 the port.
-    private static final Pattern HOST_AND_PORT =
-            Pattern.compile("(?:([\\w.-]+)|\\[([\\w:.%]+)]|([\\w:.%]+)):(\\d{1,5})");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("([\\w.:%-]+|\\[[\\w.:%]+]):(\\d{1,5})");
 
     private Addresses() {}
 
@@ -25,18 +23,14 @@ public final class Addresses {
      */
     public static Optional<Address> parse(String text) {
         Matcher parts = HOST_AND_PORT.matcher(text.strip());
-        if (!parts.matches() || Integer.parseInt(parts.group(4)) > PORT_MAX) {
+        if (!parts.matches() || Integer.parseInt(parts.group(2)) > PORT_MAX) {
             return Optional.empty();
         }
-        return Optional.ofNullable(parts.group(1))
-                .or(() -> ipv6(parts.group(2) == null ? parts.group(3) : parts.group(2)))
-                .map(host -> new Address(host, Integer.parseInt(parts.group(4))));
-    }
-
-    private static Optional<String> ipv6(String host) {
+        String host = parts.group(1).replaceAll("[\\[\\]]", "");
         try {
-            return Optional.ofNullable(new URI("//[" + host + "]").getHost()).map(valid -> host);
-        } catch (URISyntaxException e) {
+            boolean isValid = parts.group(1).matches("[\\w.-]+") || new URI("//[" + host + "]").getHost() != null;
+            return isValid ? Optional.of(new Address(host, Integer.parseInt(parts.group(2)))) : Optional.empty();
+        } catch (URISyntaxException _) {
             return Optional.empty();
         }
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.io.StringWriter;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,9 +38,7 @@ public final class TextFiles {
     /** Reads a whole stream as {@link #reader} does, and closes it. */
     public static String read(InputStream bytes, String source) throws IOException {
         try (Reader in = reader(bytes, source)) {
-            StringWriter text = new StringWriter();
-            in.transferTo(text);
-            return text.toString();
+            return in.readAllAsString();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.dynamo.transport.tls;
 
-import com.google.common.io.CharStreams;
 import io.dynamo.internal.TextFiles;
 import io.grpc.util.CertificateUtils;
 import java.io.ByteArrayInputStream;
@@ -69,7 +68,7 @@ final class PemFiles {
     static <T> T read(String setting, String file, String allowed, Parser<T> parser) throws GeneralSecurityException {
         try (Reader text = TextFiles.reader(new FileInputStream(file), setting + " = " + file)) {
             // The parsers skip a block that does not start a line, as after the byte order mark of an appended file.
-            return parser.parse("\n" + CharStreams.toString(text).replaceAll("\uFEFF?-----BEGIN", "\n-----BEGIN"));
+            return parser.parse("\n" + text.readAllAsString().replaceAll("\uFEFF?-----BEGIN", "\n-----BEGIN"));
         } catch (TextFiles.NotUtf8Exception e) {
             throw new GeneralSecurityException(e.getMessage() + ", in PEM format", e);
         } catch (FileNotFoundException e) {
