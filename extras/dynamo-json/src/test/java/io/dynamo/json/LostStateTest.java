@@ -245,20 +245,32 @@ class LostStateTest {
         }
     }
 
-    @Test
-    void recordWithinTheDepthLimit_isStored() {
-        assertStored(Comment.thread(0), Comment.thread(31));
+    record Folder(@Id String name, List<Folder> folders) {
+        static Folder nested(int depth) {
+            Folder folder = new Folder("last", List.of());
+            for (int i = 0; i < depth; i++) {
+                folder = new Folder("next", List.of(folder));
+            }
+            return folder;
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {32, 220, 300, 5_000})
+    @ValueSource(ints = {31, 32, 199}) // Each has two levels, and so has the innermost.
+    void recordWithinTheDepthLimit_isStored(int depth) {
+        assertStored(Comment.thread(0), Comment.thread(depth));
+        assertStored(Folder.nested(0), Folder.nested(depth));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 220, 300, 5_000})
     void recordBeyondTheDepthLimit_getsOneMessage(int depth) {
-        // A codec merges nothing, so only the limit of JSON applies to it.
-        for (Supplier<Comment> write :
-                writes(Comment.thread(0), Comment.thread(depth)).subList(depth < 200 ? 1 : 0, 3)) {
+        List<Supplier<?>> writes = new ArrayList<>(writes(Comment.thread(0), Comment.thread(depth)));
+        writes.addAll(writes(Folder.nested(0), Folder.nested(depth)));
+        for (Supplier<?> write : writes) {
             assertThatIllegalArgumentException()
                     .isThrownBy(write::get)
-                    .withMessageContainingAll("nested too deeply", "64 levels");
+                    .withMessageContainingAll("nested too deeply", "allowed: 400 levels");
         }
     }
 }

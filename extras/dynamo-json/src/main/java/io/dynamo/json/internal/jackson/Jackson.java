@@ -1,9 +1,7 @@
 package io.dynamo.json.internal.jackson;
 
-import java.util.SequencedMap;
-import java.util.SequencedSet;
-import java.util.SequencedCollection;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import io.dynamo.api.document.Document;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -16,6 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -70,9 +71,6 @@ public final class Jackson {
 
     public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /** Stays below Jackson's write limit of 500 levels, to leave room for the path under which a value is stored. */
-    public static final int DEPTH_MAX = 400;
-
     // Well below Jackson's limits for reading a string, a name and a number.
     private static final int LOSSLESS_STRING_MAX = 1_000_000;
     private static final int LOSSLESS_NAME_MAX = 10_000;
@@ -88,8 +86,9 @@ public final class Jackson {
     private Jackson() {}
 
     static JsonMapper.Builder builder() {
-        StreamReadConstraints limits =
-                StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build();
+        StreamReadConstraints limits = StreamReadConstraints.builder()
+                .maxNestingDepth(Document.DEPTH_MAX)
+                .build();
         return JsonMapper.builder(
                         JsonFactory.builder().streamReadConstraints(limits).build())
                 .addModule(new SimpleModule()
@@ -224,7 +223,8 @@ public final class Jackson {
     public static boolean losesOrder(JavaType type, boolean hasNaturalOrder) {
         return type.isTypeOrSubTypeOf(LinkedHashSet.class)
                 || type.isTypeOrSubTypeOf(LinkedHashMap.class)
-                || Set.of(SequencedCollection.class, SequencedSet.class, SequencedMap.class).contains(type.getRawClass())
+                || Set.of(SequencedCollection.class, SequencedSet.class, SequencedMap.class)
+                        .contains(type.getRawClass())
                 || type.isTypeOrSubTypeOf(PriorityQueue.class)
                 || (!hasNaturalOrder
                         && (type.isTypeOrSubTypeOf(SortedSet.class) || type.isTypeOrSubTypeOf(SortedMap.class)));

@@ -77,8 +77,7 @@ public final class Refusals {
         return refusal(
                 value,
                 " is nested too deeply, or contains itself; allowed: " + Document.DEPTH_MAX
-                        + " levels of records, maps and collections that merge, and " + Jackson.DEPTH_MAX
-                        + " levels of JSON in all. Store the parts under separate keys, and mark a back reference with @JsonBackReference");
+                        + " levels of objects, maps and collections. Store the parts under separate keys, and mark a back reference with @JsonBackReference");
     }
 
     static IllegalStateException erasesUnknown(String field, String names) {

@@ -71,11 +71,15 @@ final class Differ {
     /** A new key of a map, or element of a set, with the name under which it is stored. Only a key has a value. */
     private record Added(String name, @Nullable Object copy, Difference value) {}
 
+    /** Deeper parts get the full check, which enforces the limit of nesting. */
+    static final int LEVELS_MAX = 64;
+
     private final @Nullable Edit edit;
     private final Comparison comparison = new Comparison();
     private final Reading constructions = new Reading();
     private final WholeValues wholeValues;
     private boolean reusesMutableValue;
+    private int level;
 
     Differ(Edit edit) {
         this.edit = edit;
@@ -157,8 +161,13 @@ final class Differ {
             Difference created = visit(type, shape, /* stored= */ null, ABSENT, wanted);
             return new Difference(created.copy, NullNode.getInstance(), created.after);
         }
-        Object source = Snapshot.sourceOf(wanted);
-        NeedsFullCheck.unless(type.getRawClass().isInstance(source));
+        NeedsFullCheck.unless(type.getRawClass().isInstance(Snapshot.sourceOf(wanted)) && ++level <= LEVELS_MAX);
+        Difference difference = visitParts(type, shape, stored, seen, wanted);
+        level--;
+        return difference;
+    }
+
+    private Difference visitParts(JavaType type, Shape shape, @Nullable StoredNode stored, Object seen, Object wanted) {
         if (shape instanceof Shape.Fields record) {
             return visitRecord(record, stored, seen, wanted);
         }

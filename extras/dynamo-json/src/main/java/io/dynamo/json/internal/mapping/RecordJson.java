@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Comparison;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Refusals;
@@ -18,10 +19,22 @@ record RecordJson<R extends Record>(String store, Class<R> type) {
             if (!json.isObject()) {
                 throw new IllegalArgumentException(type.getSimpleName() + " cannot be stored: it is not a JSON object");
             }
+            if (depth(json) > Document.DEPTH_MAX) {
+                throw Refusals.tooDeep(type.getSimpleName());
+            }
             return json;
         } catch (JacksonException e) {
             throw Refusals.unstorable(type.getSimpleName(), e);
         }
+    }
+
+    /** Returns how many objects and arrays are nested in each other. */
+    static int depth(JsonNode json) {
+        int deepest = 0;
+        for (JsonNode member : json) {
+            deepest = Math.max(deepest, depth(member));
+        }
+        return json.isContainer() ? deepest + 1 : 0;
     }
 
     JsonNode toCheckedTree(R record) {

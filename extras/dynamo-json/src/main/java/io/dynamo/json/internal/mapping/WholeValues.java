@@ -60,19 +60,11 @@ final class WholeValues {
         count(LengthCounter.length(Jackson.MAPPER, value, limit.bytes() - chars));
         JsonNode tree = Jackson.tree(type, value);
         // The levels above the value count towards the limit too.
-        NeedsFullCheck.unless(depth(tree) <= Jackson.DEPTH_MAX - Document.DEPTH_MAX);
+        NeedsFullCheck.unless(RecordJson.depth(tree) <= Document.DEPTH_MAX - Differ.LEVELS_MAX);
         String text = Jackson.text(tree);
         Object copy = Jackson.MAPPER.readValue(text, type);
         NeedsFullCheck.unless(comparison.isSame(type, state, new Snapshotter(() -> {}).take(copy)));
         return new Converted(Jackson.NODES.rawValueNode(new RawValue(text)), copy);
-    }
-
-    private static int depth(JsonNode json) {
-        int deepest = 0;
-        for (JsonNode member : json) {
-            deepest = Math.max(deepest, depth(member));
-        }
-        return json.isContainer() ? deepest + 1 : 0;
     }
 
     /** Recognizes the most common values, which need no trial through JSON. The constructor of a record still runs. */
