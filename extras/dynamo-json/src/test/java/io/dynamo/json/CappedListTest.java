@@ -164,7 +164,7 @@ class CappedListTest {
     /** Both functions get the same objects and return the same objects, but their serial orders differ. */
     @Test
     void rotationOfConstants_cannotBeToldFromAnAppend() {
-        Log rotated = twice(start, log -> log.numbers.add(log.numbers.remove(0)));
+        Log rotated = twice(start, log -> log.numbers.add(log.numbers.removeFirst()));
         Log appended = twice(start, log -> append(log.numbers, 6));
 
         assertThat(rotated.numbers).isEqualTo(appended.numbers).containsExactly(1, 2, 6, 6);

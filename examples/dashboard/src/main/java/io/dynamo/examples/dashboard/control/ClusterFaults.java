@@ -200,7 +200,7 @@ public final class ClusterFaults implements AutoCloseable {
         BY_NAME.remove(name);
     }
 
-    /** The inverse of {@link NodeIds#shown(String)}. */
+    /** The inverse of {@link NodeIds#format}. */
     private static String ofCluster(String shown) {
         return shown.length() == 1 ? shown.toLowerCase(Locale.ROOT) : shown;
     }
