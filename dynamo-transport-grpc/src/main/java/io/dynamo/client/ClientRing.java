@@ -5,6 +5,7 @@ import io.dynamo.client.proto.RingResponse;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.internal.Hashes;
 import io.dynamo.spi.internal.KeyGroups;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -65,13 +66,8 @@ record ClientRing(
     private int partition(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         // A key with a group is placed by its group, so that these keys share a partition.
-        byte[] hash = Hashes.md5().digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes));
-        long position = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            position = (position << Byte.SIZE) | (hash[i] & 0xff);
-        }
-        // Scales the hash to a partition: the upper 64 bits of the unsigned product position * partition count.
-        long high = Math.multiplyHigh(position, partitions.size());
-        return (int) (position < 0 ? high + partitions.size() : high);
+        long position = ByteBuffer.wrap(Hashes.md5(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes)))
+                .getLong();
+        return (int) Math.unsignedMultiplyHigh(position, partitions.size());
     }
 }

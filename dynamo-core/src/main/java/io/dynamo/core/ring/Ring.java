@@ -34,9 +34,9 @@ public final class Ring {
 
     /** Hashes a key. The tree position comes from the whole key, so a group spreads over its Merkle tree. */
     public static Hash hash(byte[] key) {
-        byte[] whole = Hashes.md5().digest(key);
+        byte[] whole = Hashes.md5(key);
         byte[] group = KeyGroups.of(key);
-        byte[] placed = group == null ? whole : Hashes.md5().digest(group);
+        byte[] placed = group == null ? whole : Hashes.md5(group);
         return new Hash((long) LONG.get(placed, 0), (long) LONG.get(whole, Long.BYTES));
     }
 
@@ -48,7 +48,6 @@ public final class Ring {
     /** Returns the partition, 0 to Q-1, that contains a {@link #position}. {@code partitions} is Q. */
     public static int partition(long position, int partitions) {
         // Upper half of the 128-bit product position * Q, unsigned: exact for every Q, not only powers of two.
-        long high = Math.multiplyHigh(position, partitions);
-        return (int) (position < 0 ? high + partitions : high);
+        return (int) Math.unsignedMultiplyHigh(position, partitions);
     }
 }

@@ -103,7 +103,7 @@ public final class VersionSetCodec {
      * </ul>
      */
     public static byte[] encodeCausality(VersionSet set) {
-        Bytes.Writer out = new Bytes.Writer(64);
+        Bytes.Writer out = new Bytes.Writer(8 + 24 * set.context().vectorSize());
         out.u8(FORMAT_WITHOUT_FLAGS);
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());

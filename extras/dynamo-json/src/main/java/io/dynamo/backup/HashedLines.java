@@ -28,11 +28,7 @@ final class HashedLines extends Reader {
     /** Begins the next line, once the current one has been read. Returns false at the end of the text. */
     boolean next() throws IOException {
         hashed.flush();
-        try {
-            beforeLine = (MessageDigest) digest.clone();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("the provider of SHA-256 cannot copy a digest", e);
-        }
+        beforeLine = Hashes.copy(digest);
         text.mark(1);
         isAtEndOfLine = text.read() < 0;
         text.reset();
