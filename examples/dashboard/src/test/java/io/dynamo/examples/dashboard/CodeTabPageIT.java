@@ -1,6 +1,8 @@
 package io.dynamo.examples.dashboard;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.dynamo.testsupport.ChildProcess.MAX_WAIT;
+import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
@@ -14,13 +16,16 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.StoreQuorum;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,7 @@ class CodeTabPageIT extends PageFixture {
             writeAndRead(page);
             writeWithoutAContext(page);
             changeTheCluster(page);
+            removeWhileANodeIsKilled(page);
             page.click("#tab-code");
             lines = page.locator(".code li span:text-is('Java') + code").allTextContents();
             Screenshots.screenshot(page, "code", "wide");
@@ -59,7 +65,12 @@ class CodeTabPageIT extends PageFixture {
             assertThat(store.get("cleared").siblings()).as(program).isEmpty();
             assertThat(store.get("foreign").siblings()).as(program).containsExactly("3");
             assertThat(store.get("outage").siblings()).as(program).containsExactly("2");
+            runTheBlockingRemoval(lines, cluster, directory);
+            assertThat(cluster.node("a").admin().members().members())
+                    .extracting(Member::id)
+                    .containsExactly("a", "c", "d", "e", "f");
             assertThat(cluster.nodes()).extracting(DynamoNode::id).containsExactly("a", "c", "d", "e", "f");
+            assertThat(store.get("outage").siblings()).as(program).containsExactly("2");
             assertThat(cluster.node("a").admin().members().quorum("data")).isEqualTo(new StoreQuorum("data", 4, 3, 3));
         }
         assertThat(program).contains(".siblings();", ".compareNow(", "cluster.kill(", "cluster.node(\"c\").store(");
@@ -129,6 +140,43 @@ class CodeTabPageIT extends PageFixture {
         page.click("#tab-gossip");
         page.click("#rumour");
         assertThat(page.locator("#said h2")).containsText("learned of the change");
+    }
+
+    /** Removes a killed node, and then a running one while another is killed. */
+    private void removeWhileANodeIsKilled(Page page) {
+        Locator health = page.locator("#health");
+        page.click("#add");
+        api.awaitNodes("A", "C", "D", "E", "F", "G");
+        page.getByLabel("Kill G").click();
+        assertThat(health).containsText("G is down");
+        choose(page, "G", "Remove from the cluster");
+        assertThat(health).hasText("All 5 nodes are up");
+
+        page.click("#add");
+        api.awaitNodes("A", "C", "D", "E", "F", "H");
+        page.getByLabel("Kill E").click();
+        assertThat(health).containsText("E is down");
+        page.waitForResponse(response -> response.status() == 202, () -> choose(page, "H", "Remove from the cluster"));
+        page.getByLabel("Restart E").click();
+        api.awaitNodes("A", "C", "D", "E", "F");
+    }
+
+    /** Runs the removal that the tab shows as a comment, and checks that it does what the comment says. */
+    private static void runTheBlockingRemoval(List<String> lines, LocalCluster cluster, Path directory) {
+        String removal = "cluster.remove(\"h\");";
+        assertThat(lines).contains("// This call blocks until the killed nodes are back: " + removal);
+        cluster.kill("e");
+        FutureTask<Boolean> call = new FutureTask<>(() -> {
+            run(removal, cluster, directory);
+            return true;
+        });
+        Thread.ofVirtual().start(call);
+        patiently("the start of the removal")
+                .until(() ->
+                        cluster.node("a").admin().members().members().stream().anyMatch(Member::isLeaving));
+        patiently("a call that blocks").during(Duration.ofSeconds(3)).until(() -> !call.isDone());
+        cluster.restart("e");
+        assertThat(call).succeedsWithin(MAX_WAIT);
     }
 
     private static void run(String program, LocalCluster cluster, Path directory)
