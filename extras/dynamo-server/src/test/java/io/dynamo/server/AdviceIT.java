@@ -2,19 +2,30 @@ package io.dynamo.server;
 
 import static io.dynamo.testsupport.ChildProcess.MAX_WAIT;
 import static io.dynamo.testsupport.ChildProcess.patiently;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.internal.Library;
 import io.dynamo.server.CommandLineCluster.Run;
+import io.dynamo.testsupport.ChildProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.jar.Attributes.Name;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +42,7 @@ class AdviceIT {
 
     private static final String CLIENT_TIMEOUT = "dynamo.client.timeout";
     private static final String NO_FINDING = "(?s)OK [^\n]*\n\nNODE.*";
+    private static final String LARGE_ITEM = "x".repeat(200_000);
 
     @TempDir
     private Path directory;
@@ -184,6 +196,135 @@ class AdviceIT {
     }
 
     @Test
+    void fullMemory_isRelievedByANewMember() {
+        prepare(Machines.LOOPBACK, "storage.engine=memory", "storage.memory.max-bytes=4MiB", "quorum.n=2");
+        cluster.bootstrap("a", "b");
+        List<String> keys = fillUntilRefused();
+
+        String advice = adviceOn("a refuses writes");
+        assertThat(advice).contains("add a member");
+        startAsAdvised("c", advice, "node.id=c");
+
+        awaitNoFinding();
+        cluster.client("a").add("cart", "book");
+        assertThat(keys.subList(0, keys.size() - 1))
+                .isNotEmpty()
+                .allMatch(key -> cluster.client("c").get(key).items().equals(Set.of(LARGE_ITEM)));
+    }
+
+    @Test
+    void slowDisk_andHungDisk_areRepairedWithoutARestart() {
+        SlowDisks disks = new SlowDisks(directory);
+        prepare(disks);
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+
+        disks.setSyncTime("c", Duration.ofSeconds(5));
+        cluster.client("a").add("cart", "book");
+        assertThat(adviceOn("c delays writes")).startsWith("Check its disk; a restart does not help");
+        disks.setSyncTime("c", Duration.ofHours(1));
+        assertThat(adviceOn("c refuses writes")).startsWith("Check its disk; a restart does not help");
+        cluster.client("a").add("cart", "pen");
+        disks.setSyncTime("c", Duration.ZERO);
+
+        awaitNoFinding();
+        assertThat(cluster.client("c").get("cart").items()).containsExactly("book", "pen");
+    }
+
+    /** Only b resolves the host name of c wrongly. Each process has its own hosts file, and asks no name server. */
+    @Test
+    void brokenLink_isRepaired() throws IOException {
+        String entry = "127.0.0.1 localhost\n";
+        for (String id : List.of("a", "b", "c")) {
+            Files.writeString(directory.resolve("hosts-" + id), entry);
+        }
+        prepare(name -> List.of("env", "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=hosts-" + name));
+        cluster.bootstrap("a", "b");
+        String address = "localhost:" + cluster.port("c");
+        startAsAdvised("c", adviceOn("the cluster has 2 members"), "node.id=c", "node.address=" + address);
+        awaitNoFinding();
+        Files.writeString(directory.resolve("hosts-b"), "127.0.0.2 localhost\n");
+        cluster.stop("b");
+        cluster.start("b");
+
+        assertThat(adviceOn("c is reachable by a, but not by b")).contains("check the network", address);
+        cluster.client("b").add("cart", "book");
+        Files.writeString(directory.resolve("hosts-b"), entry);
+
+        awaitNoFinding();
+        assertThat(cluster.client("c").get("cart").items()).containsExactly("book");
+    }
+
+    @Test
+    void stoppedMembers_areStartedAgain() {
+        prepare(Machines.LOOPBACK, "quorum.n=2");
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+        List<String> keys = IntStream.range(0, 30).mapToObj(i -> "cart-" + i).toList();
+        keys.forEach(key -> cluster.client("a").add(key, "book"));
+        cluster.stop("b");
+        assertThat(adviceOn("1 of 2 copies")).startsWith("Do not stop another member");
+        cluster.stop("c");
+
+        assertThat(adviceOn("c is down")).startsWith("Start it again");
+        assertThat(adviceOn("a cannot reach enough members")).contains("until more members are back");
+        assertThat(adviceOn("0 of 2 copies")).contains("until a primary replica is back");
+        cluster.start("b", "c");
+
+        awaitNoFinding();
+        assertThat(keys).allMatch(key -> cluster.client("a").get(key).items().equals(Set.of("book")));
+    }
+
+    /** The members refuse the old disk of a replaced node. Its process keeps running, and can say why it stopped. */
+    @Test
+    void nodeThatHasStoppedItself_isRestartedWithoutTheCause() throws IOException {
+        prepare(Machines.LOOPBACK);
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+        cluster.client("a").add("cart", "book");
+        loseWithItsDisk("c");
+        startAsAdvised("c", adviceOn("c is down"));
+        awaitNoFinding();
+        cluster.stop("c");
+        // A node that is refused while it opens would exit.
+        List<ChildProcess> others = List.of(cluster.process("a"), cluster.process("b"));
+        others.forEach(other -> other.signal("STOP"));
+        cluster.launch("c", "storage.rocksdb.path=" + directory.resolve("lost-c"), "cluster.ready-timeout=1ms")
+                .awaitOutput(DynamoJar.OPEN);
+        others.forEach(other -> other.signal("CONT"));
+
+        asked = "c";
+        assertThat(adviceOn("c has stopped")).isEqualTo("Read its log, remove the cause, and restart it.");
+        cluster.process("c").awaitOutput("a data directory that has been replaced");
+        cluster.stop("c");
+        cluster.start("c");
+
+        awaitNoFinding();
+        assertThat(cluster.client("c").get("cart").items()).containsExactly("book");
+    }
+
+    @Test
+    void mixedVersions_endWithTheUpgrade() throws IOException {
+        prepare(Machines.LOOPBACK);
+        Path old = buildWithAnotherVersion();
+        List<String> outdated = List.of("b", "c");
+        outdated.forEach(id -> cluster.install(id, old));
+        cluster.bootstrap("a", "b", "c");
+
+        for (String id : outdated) {
+            cluster.awaitReady();
+            cluster.client(id).add("cart", id);
+            assertThat(adviceOn("different versions")).isEqualTo("Finish the upgrade, one member at a time.");
+            cluster.stop(id);
+            cluster.install(id, DynamoJar.JAR);
+            cluster.start(id);
+        }
+
+        awaitNoFinding();
+        assertThat(cluster.client("a").get("cart").items()).containsExactly("b", "c");
+    }
+
+    @Test
     void fullDisk_isFreed_andItsNodeRestarted() throws IOException {
         prepare(Machines.LOOPBACK, "quorum.n=1", "quorum.r=1", "quorum.w=1");
         try (Disks disks = new Disks(directory)) {
@@ -214,6 +355,27 @@ class AdviceIT {
         cluster = new Processes(directory, machines, all.toArray(String[]::new));
     }
 
+    /**
+     * Returns this build with zeros as the version in its status. The older build of {@link UpgradeIT} would not do,
+     * because it may have the same version as this one.
+     */
+    private Path buildWithAnotherVersion() throws IOException {
+        String reporter = "io/dynamo/core/admin/StatusReporter.class";
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Name.MAIN_CLASS, Main.class.getName());
+        manifest.getMainAttributes().put(Name.CLASS_PATH, DynamoJar.JAR.toUri().toString());
+        Path jar = directory.resolve("old.jar");
+        try (InputStream in = Objects.requireNonNull(Library.class.getResourceAsStream("/" + reporter));
+                JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+            out.putNextEntry(new JarEntry(reporter));
+            out.write(new String(in.readAllBytes(), ISO_8859_1)
+                    .replace(Library.VERSION, Library.VERSION.replaceAll("\\d", "0"))
+                    .getBytes(ISO_8859_1));
+        }
+        return jar;
+    }
+
     private void loseWithItsDisk(String id) throws IOException {
         cluster.kill(id);
         Files.move(cluster.data(id), directory.resolve("lost-" + id));
@@ -225,7 +387,7 @@ class AdviceIT {
             while (keys.size() < 5_000) {
                 String key = "key-" + keys.size();
                 keys.add(key);
-                cluster.client("a").add(key, "x".repeat(200_000));
+                cluster.client("a").add(key, LARGE_ITEM);
             }
         } catch (StatusRuntimeException refused) {
             return keys;
