@@ -20,6 +20,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.jar.Attributes.Name;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -229,6 +234,81 @@ class AdviceIT {
 
         awaitNoFinding();
         assertThat(cluster.client("c").get("cart").items()).containsExactly("book", "pen");
+    }
+
+    @Test
+    void diskThatHangsDuringAChange_isNamedInTheLog_andRepaired() {
+        SlowDisks disks = new SlowDisks(directory);
+        prepare(disks);
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+        disks.setSyncTime("c", Duration.ofHours(1));
+        cluster.client("a").add("cart", "book");
+        adviceOn("c refuses writes");
+        CompletableFuture<Run> change = meanwhile("quorum 3 1 3");
+
+        assertThat(adviceOn("its disk hangs or has failed")).startsWith("Repair its disk and restart it");
+        assertThat(adviceOn("c does not answer")).endsWith("read its log.");
+        cluster.process("c").awaitOutput("its disk has not completed a write");
+        disks.setSyncTime("c", Duration.ZERO);
+        cluster.stop("c");
+        cluster.start("c");
+
+        assertThat(change).succeedsWithin(MAX_WAIT).extracting(Run::exitCode).isEqualTo(0);
+        awaitNoFinding();
+        assertThat(cluster.client("c").get("cart").items()).containsExactly("book");
+    }
+
+    @Test
+    void overdueHandoffs_areExplainedByTheLog() {
+        SlowDisks disks = new SlowDisks(directory);
+        prepare(disks, "quorum.n=2");
+        cluster.bootstrap("a", "b", "c");
+        awaitNoFinding();
+        disks.setSyncTime("c", Duration.ofHours(1));
+        adviceOn("c refuses writes");
+        IntStream.range(0, 10).forEach(i -> cluster.client("a").add("cart-" + i, "book"));
+
+        patiently("overdue handoffs")
+                .atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(5))
+                .until(this::status, text -> text.contains("read the log of c"));
+        cluster.process("c").awaitOutput("its disk has not completed a write");
+        disks.setSyncTime("c", Duration.ZERO);
+
+        awaitNoFinding();
+    }
+
+    @Test
+    void overloadedDisk_recoversWithLessLoad() {
+        SlowDisks disks = new SlowDisks(directory);
+        prepare(disks, "quorum.n=1", "quorum.r=1", "quorum.w=1", "advanced.storage.rocksdb.max-queued-bytes=1MiB");
+        cluster.startWith("a", List.of());
+        disks.setSyncTime("a", Duration.ofMillis(400));
+        NodeClient client = cluster.client("a");
+        AtomicBoolean isLoaded = new AtomicBoolean(true);
+        Set<String> written = ConcurrentHashMap.newKeySet();
+        try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+            IntStream.range(0, 12)
+                    .forEach(writer -> writers.execute(() -> {
+                        for (int i = 0; isLoaded.get(); i++) {
+                            try {
+                                client.add(writer + "-" + i, LARGE_ITEM);
+                                written.add(writer + "-" + i);
+                            } catch (StatusRuntimeException _) {
+                                LockSupport.parkNanos(20_000_000);
+                            }
+                        }
+                    }));
+            try {
+                assertThat(adviceOn("faster than its disk")).contains("reduce the load");
+            } finally {
+                isLoaded.set(false);
+            }
+        }
+
+        awaitNoFinding();
+        assertThat(written).isNotEmpty().allMatch(key -> client.get(key).items().equals(Set.of(LARGE_ITEM)));
     }
 
     /** Only b resolves the host name of c wrongly. Each process has its own hosts file, and asks no name server. */
