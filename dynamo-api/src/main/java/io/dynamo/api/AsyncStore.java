@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -30,8 +31,8 @@ import java.util.stream.Stream;
  * methods themselves throw only if an argument is null.
  *
  * <p>A stage completes within the time that the blocking method may take. For {@code keys} and {@code scan}, the
- * timeout applies to each page. Cancelling a stage stops only {@code getAll} and {@link #putAll}. Any other operation
- * continues although its stage completes at once, so a cancelled write may still be applied.
+ * timeout applies to each page. Cancelling a stage stops only {@code getAll}, {@link #putAll} and {@link #deleteAll}.
+ * Any other operation continues although its stage completes at once, so a cancelled write may still be applied.
  *
  * <p>A burst of writes waits in a bounded queue, which reads bypass. A write fails with {@link OverloadedException},
  * without being sent, if the queue is full or too slow for the write's timeout. A longer timeout allows a larger burst.
@@ -121,4 +122,13 @@ public interface AsyncStore<V> {
      * @param entries the entries, which are consumed lazily on callback threads, one at a time
      */
     CompletionStage<Long> putAll(Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options);
+
+    /**
+     * Deletes all keys that begin with a prefix; see {@link Store#deleteAll}. Cancelling the returned stage stops the
+     * call after its current page of keys. A wrapper must forward this method.
+     */
+    default CompletionStage<Long> deleteAll(String prefix, Option... options) {
+        return CompletableFuture.failedStage(new UnsupportedOperationException(
+                getClass().getName() + " must forward deleteAll to the store it wraps"));
+    }
 }

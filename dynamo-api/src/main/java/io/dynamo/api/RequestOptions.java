@@ -79,6 +79,8 @@ public record RequestOptions(
         GET_ALL("getAll", "r pr askAll"),
         /** Replaces the values of many keys. */
         PUT_ALL("putAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
+        /** Deletes the keys with a prefix. */
+        DELETE_ALL("deleteAll", "r pr w pw durable"),
         /** Writes with a context. */
         PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires restored"),
         /** Deletes with a context. */
@@ -104,7 +106,7 @@ public record RequestOptions(
         private PrimaryNeed primary() {
             return switch (this) {
                 case PUT_ALL, PUT, DELETE, REPLACE, REMOVE -> PrimaryNeed.NONE;
-                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, UPDATE -> PrimaryNeed.BY_DEFAULT;
+                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, DELETE_ALL, UPDATE -> PrimaryNeed.BY_DEFAULT;
             };
         }
 

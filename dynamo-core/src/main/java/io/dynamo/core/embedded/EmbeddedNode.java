@@ -61,6 +61,7 @@ public final class EmbeddedNode implements DynamoNode, Inspectable {
                 core.cluster(), core.membership().state().clusterIdentity().tokenKey());
         this.stores = new Stores(core.runtime(), core.limit(), core.services().clock()::millis, LOG::warn, this::open);
         this.admin = new EmbeddedAdmin(core, (name, answers) -> serve(name, StoreMode.UNDECIDED, answers), stores);
+        stores.useAdmin(admin);
     }
 
     @Override

@@ -153,7 +153,7 @@ public final class Bulk {
      */
     record Limits(long timeoutNanos, OptionalLong patienceNanos, int keysMax, long bytesMax) {
         static Limits of(StoreHandle<?> store, Verb verb, Option... options) {
-            long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb == Verb.PUT_ALL);
+            long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb != Verb.GET_ALL);
             return new Limits(timeoutNanos, OptionalLong.empty(), Integer.MAX_VALUE, Long.MAX_VALUE);
         }
 
@@ -275,7 +275,7 @@ public final class Bulk {
 
     private synchronized boolean isWriting() {
         processResults();
-        return verb == Verb.PUT_ALL && inFlight() > 0;
+        return verb != Verb.GET_ALL && inFlight() > 0;
     }
 
     private void onEnded(Runnable completion) {
@@ -297,7 +297,7 @@ public final class Bulk {
 
     private Report report(@Nullable UnavailableException stopped) {
         Map<String, DynamoException> all = new LinkedHashMap<>(failures);
-        Outcome outcome = verb == Verb.PUT_ALL ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+        Outcome outcome = verb == Verb.GET_ALL ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
         openKeys.forEach(key -> all.put(
                 key,
                 new UnavailableException(

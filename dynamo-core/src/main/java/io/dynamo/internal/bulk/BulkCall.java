@@ -15,12 +15,14 @@ import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.Bulk.Report;
 import io.dynamo.internal.bulk.Bulk.Task;
 import io.dynamo.internal.operation.CallerTimeout;
+import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.SizedChange;
 import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.spi.internal.ByteStore.Scanned;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -119,6 +121,27 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
                     () -> batches.put(key, bytes, expiry, head -> true),
                     bytes.length);
         });
+    }
+
+    /** Prepares the deletes of one page of a {@link PrefixDelete}. The call throws unless all of them succeed. */
+    static BulkCall<Long> deleteAll(StoreWriter<?> writer, List<Scanned> found, Option... options) {
+        Stream<Task> tasks = found.stream()
+                .map(entry -> Task.unbatched(
+                        entry.key(),
+                        given -> writer.delete(entry.key(), DocumentContext.of(entry.read()), given)
+                                .start()));
+        Bulk bulk = bulk(writer.store, Verb.DELETE_ALL, options, tasks.iterator(), () -> {});
+        return new BulkCall<>(bulk, BulkCall::deleteResult, BulkCall::stopReason);
+    }
+
+    private static long deleteResult(Report report) {
+        if (!report.failures().isEmpty()) {
+            throw report.failures().values().iterator().next();
+        }
+        if (report.endedEarly()) {
+            throw stopReason(report);
+        }
+        return report.successes();
     }
 
     /** Prepares a {@code putAll} that writes each entry as the update that {@code toChange} returns for it. */

@@ -5,6 +5,7 @@ import io.dynamo.api.Dynamo;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
@@ -42,6 +43,7 @@ public final class Stores {
     private final BiFunction<String, StoreMode, ByteStore> openByteStore;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
     private volatile @Nullable CallObserver observer;
+    private volatile @Nullable ClusterAdmin admin;
 
     /** Implemented by the {@code admin()} of nodes and clients, which keeps it out of their public types. */
     public interface Owner {
@@ -126,6 +128,16 @@ public final class Stores {
     /** Reports all further calls of the application to an observer. */
     public void observe(CallObserver observer) {
         this.observer = observer;
+    }
+
+    /** Sets the admin of the node or client, which is created after its stores. */
+    public void useAdmin(ClusterAdmin admin) {
+        this.admin = admin;
+    }
+
+    /** Returns the members and the quorums. A client waits for a node. */
+    ClusterAdmin.Membership membership() {
+        return Objects.requireNonNull(admin, "admin").members();
     }
 
     /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */

@@ -49,6 +49,11 @@ public final class AsyncCounters {
                                 page -> page.stream().map(Counters::keyAndTotal).toList()));
     }
 
+    /** Deletes all counters whose keys begin with a prefix; see {@link AsyncStore#deleteAll}. */
+    public CompletionStage<Long> deleteAll(String prefix, Option... options) {
+        return calls.start("deleteAll", () -> records.deleteAll(prefix, options));
+    }
+
     /** Deletes a counter; see {@link Counters#delete}. */
     public CompletionStage<Void> delete(String key, Option... options) {
         return calls.start("delete", () -> records.delete(key, options));

@@ -86,6 +86,11 @@ public final class AsyncRecords<R extends Record> {
         return calls.start("delete", () -> store.delete(key, options).thenAccept(written -> {}));
     }
 
+    /** Deletes all records whose keys begin with a prefix; see {@link AsyncStore#deleteAll}. */
+    public CompletionStage<Long> deleteAll(String prefix, Option... options) {
+        return calls.start("deleteAll", () -> store.deleteAll(prefix, options));
+    }
+
     /** Reads the first records whose keys begin with a prefix; see {@link AsyncStore#scan}. */
     public CompletionStage<List<Map.Entry<String, R>>> scan(String prefix, int limit, Option... options) {
         return calls.start(

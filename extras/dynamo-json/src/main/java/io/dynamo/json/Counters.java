@@ -121,6 +121,16 @@ public final class Counters {
     }
 
     /**
+     * Deletes all counters whose keys begin with a prefix; see {@link Store#deleteAll}. After a failure, call it again.
+     *
+     * @return the number of counters deleted
+     * @throws IllegalArgumentException if the prefix is empty
+     */
+    public long deleteAll(String prefix, Option... options) {
+        return calls.block("deleteAll", () -> records.deleteAll(prefix, options));
+    }
+
+    /**
      * Reads the counters whose keys begin with a prefix; see {@link Store#scan}. The empty prefix selects all counters.
      *
      * @return keys and totals, read lazily. The stream throws when it reaches a key that does not hold a counter

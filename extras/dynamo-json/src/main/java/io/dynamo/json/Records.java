@@ -235,6 +235,16 @@ public final class Records<R extends Record> {
     }
 
     /**
+     * Deletes all records whose keys begin with a prefix; see {@link Store#deleteAll}. After a failure, call it again.
+     *
+     * @return the number of records deleted
+     * @throws IllegalArgumentException if the prefix is empty
+     */
+    public long deleteAll(String prefix, Option... options) {
+        return calls.block("deleteAll", () -> store.deleteAll(prefix, options));
+    }
+
+    /**
      * Reads the records whose keys begin with a prefix; see {@link Store#scan}. The records are sorted by key if the
      * prefix begins with a key group, which is a name in braces such as <code>{room-7}</code>.
      *

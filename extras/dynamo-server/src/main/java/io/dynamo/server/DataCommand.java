@@ -33,6 +33,9 @@ abstract class DataCommand implements Callable<Integer> {
 
     abstract void run(DynamoClient client, Store<byte[]> store) throws IOException;
 
+    /** Refuses a wrong combination of arguments, before the command connects. */
+    void checkArguments() {}
+
     /** Called if the store does not exist. Opening it would create it, so by default the command fails here. */
     void onMissingStore(List<String> existingStores) {
         throw new NoSuchElementException("store " + name + " does not exist; the cluster has "
@@ -41,6 +44,7 @@ abstract class DataCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws IOException {
+        checkArguments();
         Stores.checkName(name);
         try (DynamoClient client = dynamo.connect()) {
             Map<String, StoreMode> modes = new TreeMap<>();

@@ -1,0 +1,228 @@
+package io.dynamo.internal.bulk;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.admin.ClusterAdmin.Member;
+import io.dynamo.api.admin.ClusterAdmin.Membership;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.internal.operation.Call;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.spi.internal.ByteStore.Page;
+import io.dynamo.spi.internal.ByteStore.Scanned;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Runs one {@code deleteAll}: scans a page, deletes the versions that it has seen in a {@link BulkCall}, and goes on
+ * with the next page. The first failure ends the call, so it holds one page at most.
+ *
+ * <p>A key that the scan misses would survive unnoticed. So the scan reads enough primary replicas to overlap every
+ * write quorum. A sloppy quorum may consist of any W members, so the call also fails while that many are unreachable.
+ *
+ * <p>An instance runs once, on one thread at a time.
+ */
+public final class PrefixDelete {
+    private final StoreWriter<?> writer;
+    private final StoreHandle<?> store;
+    private final Supplier<Membership> membership;
+    private final String prefix;
+    private final Predicate<Scanned> isSelected;
+    private final RequestOptions options;
+    private final Option timeout;
+    private final Option[] writeOptions;
+    private boolean hasWritten;
+    private long keys;
+
+    private PrefixDelete(
+            StoreWriter<?> writer,
+            Supplier<Membership> membership,
+            String prefix,
+            Predicate<Scanned> isSelected,
+            Option... given) {
+        this.writer = writer;
+        this.store = writer.store;
+        this.membership = membership;
+        this.prefix = prefix;
+        this.isSelected = isSelected;
+        this.options = RequestOptions.of(Verb.DELETE_ALL, given);
+        this.timeout = Option.timeout(Duration.ofNanos(store.bytes().timeoutNanos(options, /* isWrite= */ true)));
+        List<Option> write = new ArrayList<>();
+        Optional.ofNullable(options.timeout()).map(Option::timeout).ifPresent(write::add);
+        Optional.ofNullable(options.timeoutAtMost()).map(Option::timeoutAtMost).ifPresent(write::add);
+        Optional.ofNullable(options.w()).map(Option::w).ifPresent(write::add);
+        Optional.ofNullable(options.pw()).map(Option::pw).ifPresent(write::add);
+        Optional.ofNullable(options.durable()).map(Option::durable).ifPresent(write::add);
+        this.writeOptions = write.toArray(Option[]::new);
+    }
+
+    public static PrefixDelete of(
+            StoreWriter<?> writer, Supplier<Membership> membership, String prefix, Option... options) {
+        if (prefix.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "prefix is empty; allowed: at least one character. To delete all keys, drop the store");
+        }
+        return new PrefixDelete(writer, membership, prefix, found -> true, options);
+    }
+
+    /** Selects the keys of the whole store that read as absent, but still have values; see {@link TombstoneMetadata}. */
+    public static PrefixDelete ofLeftovers(StoreWriter<?> writer, Supplier<Membership> membership) {
+        return new PrefixDelete(writer, membership, "", found -> TombstoneMetadata.isAbsent(found.read()));
+    }
+
+    /** Deletes the keys and returns their number. {@code progress} gets the number so far after each page. */
+    public long block(LongConsumer progress) {
+        return run(/* isDryRun= */ false, progress);
+    }
+
+    /** Counts the keys that {@link #block} would delete. */
+    public long dryRun(LongConsumer progress) {
+        return run(/* isDryRun= */ true, progress);
+    }
+
+    private long run(boolean isDryRun, LongConsumer progress) {
+        try {
+            Pages<Scanned> pages = pages();
+            byte[] position = {};
+            do {
+                Page<Scanned> page = read(pages, position).block();
+                if (!isDryRun) {
+                    delete(page).block();
+                }
+                count(page);
+                progress.accept(keys);
+                position = page.next();
+            } while (position.length > 0);
+            return finish();
+        } catch (DynamoException e) {
+            throw incomplete(e);
+        }
+    }
+
+    /** Deletes the keys on callback threads. Once the result is cancelled, no further page is read. */
+    public CompletableFuture<Long> start() {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        failWith(result, CompletableFuture.runAsync(() -> deleteFrom(pages(), new byte[0], result), callbacks()));
+        return result;
+    }
+
+    private void deleteFrom(Pages<Scanned> pages, byte[] position, CompletableFuture<Long> result) {
+        if (result.isDone()) {
+            return;
+        }
+        failWith(
+                result,
+                read(pages, position)
+                        .start()
+                        .thenCompose(page -> BulkCall.start(() -> delete(page)).thenApply(deleted -> page))
+                        .thenAcceptAsync(
+                                page -> {
+                                    count(page);
+                                    if (page.next().length > 0) {
+                                        deleteFrom(pages, page.next(), result);
+                                    } else {
+                                        result.complete(finish());
+                                    }
+                                },
+                                callbacks())
+                        .toCompletableFuture());
+    }
+
+    private void failWith(CompletableFuture<Long> result, CompletableFuture<Void> step) {
+        var _ = step.exceptionally(thrown -> {
+            Throwable failure = Failures.unwrap(thrown);
+            result.completeExceptionally(failure instanceof DynamoException known ? incomplete(known) : failure);
+            return null;
+        });
+    }
+
+    private Executor callbacks() {
+        return store.environment().runtime.callbacks();
+    }
+
+    private Pages<Scanned> pages() {
+        Membership now = reachableMembership();
+        StoreQuorum quorum = now.quorum(store.name());
+        int overlapping = Math.max(1, Math.min(quorum.n(), now.members().size()) - quorum.w() + 1);
+        List<Option> read = new ArrayList<>(List.of(timeout));
+        read.add(Option.pr(Math.max(overlapping, Objects.requireNonNullElse(options.pr(), 0))));
+        Optional.ofNullable(options.r()).map(Option::r).ifPresent(read::add);
+        RequestOptions scan = RequestOptions.of(Verb.SCAN, read.toArray(Option[]::new));
+        return new Pages<>(
+                store,
+                Verb.SCAN,
+                prefix,
+                scan,
+                (start, nanos) -> store.bytes().scan(prefix, start, scan, nanos),
+                isSelected);
+    }
+
+    /** Returns the membership, unless all copies of an acknowledged write may be out of reach. */
+    private Membership reachableMembership() {
+        Membership now = membership.get();
+        List<String> down = now.members().stream()
+                .filter(member -> !member.isUp() && !member.address().isEmpty())
+                .map(Member::id)
+                .toList();
+        int w = now.quorum(store.name()).w();
+        if (down.size() >= w) {
+            int members = now.members().size();
+            throw new QuorumException(
+                    "deleteAll " + store.name() + " (unreachable, and may hold keys: " + String.join(", ", down) + ")",
+                    Outcome.NOT_APPLIED,
+                    members - w + 1,
+                    members - down.size(),
+                    List.of(),
+                    /* writeId= */ null);
+        }
+        return now;
+    }
+
+    private static Call<Page<Scanned>> read(Pages<Scanned> pages, byte[] position) {
+        return pages.page(position, Function.identity());
+    }
+
+    private BulkCall<Long> delete(Page<Scanned> page) {
+        hasWritten |= !page.items().isEmpty();
+        return BulkCall.deleteAll(writer, page.items(), writeOptions);
+    }
+
+    /** Counts the keys that a reader would have found. */
+    private void count(Page<Scanned> page) {
+        keys += page.items().stream()
+                .filter(found -> !TombstoneMetadata.isAbsent(found.read()))
+                .count();
+    }
+
+    private long finish() {
+        var _ = reachableMembership(); // members may have failed during the scan
+        return keys;
+    }
+
+    private DynamoException incomplete(DynamoException failure) {
+        return !hasWritten
+                ? failure
+                : new UnavailableException(
+                        "deleteAll " + store.name() + " has stopped after at least " + keys
+                                + " keys, and must be run again: " + failure.messageWithoutAdvice(),
+                        Outcome.UNKNOWN,
+                        /* writeId= */ null,
+                        failure);
+    }
+}
