@@ -43,6 +43,8 @@ module io.dynamo.core {
             io.dynamo.dashboard,
             io.dynamo.json,
             io.dynamo.transport.grpc;
+    exports io.dynamo.internal.top to
+            io.dynamo.transport.grpc;
     exports io.dynamo.internal.update to
             io.dynamo.json;
     exports io.dynamo.internal.watch to

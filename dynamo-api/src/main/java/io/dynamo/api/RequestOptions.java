@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutAtMost an upper limit for both the requested and the configured timeout
  * @param restored whether the write restores a backup, so that higher limits apply
  * @param trace whether to record the messages of the request
+ * @param coalescedCalls the number of other calls that a write stands for, which {@code dynamo top} counts
  * @hidden
  */
 public record RequestOptions(
@@ -45,7 +46,8 @@ public record RequestOptions(
         @Nullable Duration timeout,
         @Nullable Duration timeoutAtMost,
         boolean restored,
-        boolean trace) {
+        boolean trace,
+        int coalescedCalls) {
 
     /** No options. */
     public static final RequestOptions NONE = new Builder(/* verb= */ null).build();
@@ -162,7 +164,45 @@ public record RequestOptions(
     /** {@return the same options with neither timeout set} */
     public RequestOptions withoutTimeouts() {
         return new RequestOptions(
-                r, pr, primary, askAll, session, after, w, pw, durable, expiry, id, null, null, restored, trace);
+                r,
+                pr,
+                primary,
+                askAll,
+                session,
+                after,
+                w,
+                pw,
+                durable,
+                expiry,
+                id,
+                null,
+                null,
+                restored,
+                trace,
+                coalescedCalls);
+    }
+
+    /** {@return a copy for a write that also stands for this many other calls} */
+    public RequestOptions withCoalescedCalls(int calls) {
+        return calls == coalescedCalls
+                ? this
+                : new RequestOptions(
+                        r,
+                        pr,
+                        primary,
+                        askAll,
+                        session,
+                        after,
+                        w,
+                        pw,
+                        durable,
+                        expiry,
+                        id,
+                        timeout,
+                        timeoutAtMost,
+                        restored,
+                        trace,
+                        calls);
     }
 
     /** {@return the same options with no expiry set} */
@@ -182,7 +222,8 @@ public record RequestOptions(
                 timeout,
                 timeoutAtMost,
                 restored,
-                trace);
+                trace,
+                coalescedCalls);
     }
 
     /** {@return one option that combines the given ones with {@link PrimaryNeed#ALWAYS}} */
@@ -390,7 +431,8 @@ public record RequestOptions(
                     timeout,
                     timeoutAtMost,
                     restored,
-                    trace);
+                    trace,
+                    /* coalescedCalls= */ 0);
         }
 
         private Builder checkApplies(String option) {

@@ -5,6 +5,7 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.Health;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.spi.internal.ByteStore;
+import io.dynamo.spi.internal.KeyObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -47,6 +48,14 @@ public interface ClientService {
      * @param nanos how far to look back
      */
     boolean hasAwaitedPrimaryWithin(long nanos);
+
+    /**
+     * Reports the key of each read and write that the node receives from a client or from its application.
+     *
+     * @return the action that ends the reports
+     */
+    @SuppressWarnings("exports") // Only the library's own transport calls it.
+    Runnable observeKeys(KeyObserver observer);
 
     /** Creates a {@link WriteId} for a client that sent none. */
     WriteId newWriteId();

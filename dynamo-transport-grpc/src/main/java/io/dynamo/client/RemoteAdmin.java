@@ -14,6 +14,7 @@ import io.dynamo.client.proto.StatusRequest;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.store.Stores;
+import io.dynamo.internal.top.BusiestKeys;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.ChangeRequest;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Inspects a remote cluster and changes its membership, by sending requests to its nodes. Thread-safe. */
-final class RemoteAdmin implements ClusterAdmin, Inspection, Stores.Owner {
+final class RemoteAdmin implements ClusterAdmin, BusiestKeys, Inspection, Stores.Owner {
 
     /** The timeout of a membership change, which lasts until its data has moved, even across a failover. */
     private static final Duration CHANGE_LIMIT = Duration.ofDays(7);
@@ -103,6 +104,11 @@ final class RemoteAdmin implements ClusterAdmin, Inspection, Stores.Owner {
                 .askMember(operation, member, InspectResponse::getRing)
                 .thenApplyAsync(
                         InspectResponse::getResponse, connection.runtime().callbacks());
+    }
+
+    @Override
+    public CompletableFuture<Result> countCalls(List<String> stores, Duration duration) {
+        return TopCall.start(connection, stores, duration);
     }
 
     private CompletionStage<Membership> ask(ClusterChange change, boolean isPlan, Duration limit) {

@@ -19,6 +19,7 @@ import io.dynamo.client.proto.CallsGrpc;
 import io.dynamo.client.proto.KeyValueGrpc;
 import io.dynamo.client.proto.PreferenceList;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.TopGrpc;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.internal.admin.ProtoFrame;
 import io.dynamo.spi.internal.ByteStore;
@@ -50,6 +51,7 @@ class ParsingLimitIT {
                     KeyValueGrpc.getServiceDescriptor(),
                     AdminGrpc.getServiceDescriptor(),
                     BatchesGrpc.getServiceDescriptor(),
+                    TopGrpc.getServiceDescriptor(),
                     HealthGrpc.getServiceDescriptor(),
                     ServerReflectionGrpc.getServiceDescriptor())
             .flatMap(service -> service.getMethods().stream())

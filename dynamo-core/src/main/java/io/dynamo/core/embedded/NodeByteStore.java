@@ -22,6 +22,7 @@ import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.StoreDefinitions;
+import io.dynamo.core.metrics.KeyObservers;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
@@ -88,6 +89,7 @@ final class NodeByteStore implements ByteStore {
     private final Expiry defaultExpiry;
     private final long openedGeneration;
     private final boolean isForClient;
+    private final KeyObservers observers;
 
     /** {@code expected} is the conflict mode that the caller needs (siblings or LWW), or {@code UNDECIDED} for any. */
     NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens, boolean isForClient) {
@@ -97,6 +99,7 @@ final class NodeByteStore implements ByteStore {
         this.store = store;
         this.tokens = tokens;
         this.isForClient = isForClient;
+        this.observers = services.stats().keyObservers();
         this.resolver = new RequestOptionResolver(node, store, isForClient);
         this.sessions = new SessionTokens(
                 settings,
@@ -172,6 +175,7 @@ final class NodeByteStore implements ByteStore {
         SessionGuarantee session =
                 token.isNone() ? SessionGuarantee.NONE : sessions.guaranteeOf(token, store, generation, keyBytes);
         ReadPlan plan = resolver.read(options, leftNanos, session);
+        observers.onRead(store, key);
         return convertResult(
                 node.requests().get(store, keyBytes, plan), read -> siblings(generation, keyBytes, read), () -> {});
     }
@@ -319,6 +323,7 @@ final class NodeByteStore implements ByteStore {
 
     private CompletableFuture<WriteResult> send(String key, Write write, RequestOptions options, long leftNanos) {
         byte[] keyBytes = encodeKey(key, write);
+        observers.onWrite(store, key, write, options);
         WritePlan plan = resolver.write(options, leftNanos, write.isRemoval());
         checkWrite(key, write);
         long generation = services.stores().generation(store);
@@ -384,7 +389,8 @@ final class NodeByteStore implements ByteStore {
                 .read(store, placed, withValues, resolver.read(options, leftNanos, SessionGuarantee.NONE))
                 .thenApply(found -> IntStream.range(0, keys.size())
                         .mapToObj(i -> found.get(i).map(read -> head(generation, placed.get(i), read, withValues)))
-                        .toList());
+                        .toList())
+                .thenApply(heads -> observers.onBatchRead(store, keys, heads));
     }
 
     private Head head(long generation, StoredKey key, CoordinatedRead found, boolean withValues) {
@@ -403,7 +409,9 @@ final class NodeByteStore implements ByteStore {
             commands.add(Map.entry(services.storedKeyOf(store, key), command(generation, key, put.write(), options)));
         }
         services.stores().ensureDefined(store, expectedMode);
-        return node.batches().write(store, generation, commands, plan);
+        return node.batches()
+                .write(store, generation, commands, plan)
+                .thenApply(fates -> observers.onBatchWrite(store, puts, fates));
     }
 
     /** Refuses a value that is too large, and a caller's {@link WriteId} whose time is out of range. */

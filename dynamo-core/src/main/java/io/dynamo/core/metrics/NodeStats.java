@@ -41,8 +41,13 @@ public final class NodeStats {
     private final LatencyHistogram loadHistogram = new LatencyHistogram();
     private final WriteBuffer buffer = new WriteBuffer();
     private final List<RequestObserver> observers = new CopyOnWriteArrayList<>();
+    private final KeyObservers keyObservers = new KeyObservers();
 
     public NodeStats() {}
+
+    public KeyObservers keyObservers() {
+        return keyObservers;
+    }
 
     /** Counts the events of the node from now on. Everything else is counted by direct calls. */
     public void subscribeTo(EventSink events) {

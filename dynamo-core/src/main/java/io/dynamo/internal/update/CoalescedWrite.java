@@ -35,6 +35,7 @@ final class CoalescedWrite {
     private final RequestOptions options;
     private final long inviteUntilNanos;
     private Changes changes;
+    private int followers;
 
     /**
      * The outcome of the leader.
@@ -64,8 +65,13 @@ final class CoalescedWrite {
         if (closed.isDone()) {
             return false;
         }
+        followers += changes.isEmpty() ? 0 : 1;
         changes = extended;
         return true;
+    }
+
+    synchronized int followers() {
+        return followers;
     }
 
     /** Invites the next update, or closes. Each invited update calls this once, before it leaves the queue. */

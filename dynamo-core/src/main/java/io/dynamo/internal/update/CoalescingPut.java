@@ -39,6 +39,9 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
     /** If an earlier put has included this one in a group, the last put of that group, which may be this one. */
     private volatile @Nullable CoalescingPut lastOfGroup;
 
+    /** If this put is the last of a group, the number of puts that it overwrites. */
+    private volatile int overwrittenPuts;
+
     /** The versions that this put's write replaces. */
     private Context replaced = Context.none();
     /** The request of this put's write, once it is sent. */
@@ -79,6 +82,7 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
         UpdateQueue.Turn end = group.get(group.size() - 1);
         CoalescingPut lastPut = (CoalescingPut) end.operation;
         group.forEach(next -> ((CoalescingPut) next.operation).lastOfGroup = lastPut);
+        lastPut.overwrittenPuts = group.size();
         end.currentWait.grantTurn();
         return lastPut;
     }
@@ -111,6 +115,11 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
         // An interrupt cancels the returned future, but a write that other puts depend on must continue.
         boolean writesForGroup = lastOfGroup != null;
         return writesForGroup ? sent.copy() : sent;
+    }
+
+    @Override
+    protected int coalescedCalls() {
+        return overwrittenPuts;
     }
 
     @Override

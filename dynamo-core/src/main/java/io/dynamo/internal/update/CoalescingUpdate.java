@@ -163,6 +163,11 @@ final class CoalescingUpdate<V> extends Update<V> {
         return Step.await(shared.closed, closed -> commit(shared.changes()));
     }
 
+    @Override
+    protected int coalescedCalls() {
+        return ledWrite == null ? 0 : ledWrite.followers();
+    }
+
     private boolean isLeader() {
         return ledWrite != null;
     }

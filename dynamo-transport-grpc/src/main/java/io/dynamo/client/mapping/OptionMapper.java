@@ -25,6 +25,9 @@ public final class OptionMapper {
      */
     private static final double NODE_SHARE = 0.9;
 
+    /** Limits how much one write can add to the counts of {@code dynamo top}. */
+    private static final int COALESCED_CALLS_MAX = 1 << 16;
+
     private OptionMapper() {}
 
     public static ReadOptions readOptions(RequestOptions options) {
@@ -42,8 +45,10 @@ public final class OptionMapper {
     }
 
     public static WriteOptions writeOptions(RequestOptions options, @Nullable Expiry expiry) {
-        WriteOptions.Builder write =
-                WriteOptions.newBuilder().setTrace(options.trace()).setRestored(options.restored());
+        WriteOptions.Builder write = WriteOptions.newBuilder()
+                .setTrace(options.trace())
+                .setRestored(options.restored())
+                .setCoalescedCalls(options.coalescedCalls());
         ifSet(options.w(), write::setW);
         ifSet(options.pw(), write::setPw);
         ifSet(options.durable(), write::setDurable);
@@ -94,7 +99,8 @@ public final class OptionMapper {
         RequestOptions.Builder options = new RequestOptions.Builder(verb);
         return applyWriteOptions(
                         identity.isRetry() ? options.retryOf(identity.id()) : options.writeId(identity.id()), write)
-                .build();
+                .build()
+                .withCoalescedCalls(Math.clamp(write.getCoalescedCalls(), 0, COALESCED_CALLS_MAX));
     }
 
     public static RequestOptions.Builder applyWriteOptions(RequestOptions.Builder options, WriteOptions write) {

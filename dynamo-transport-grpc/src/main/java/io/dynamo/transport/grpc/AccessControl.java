@@ -8,6 +8,7 @@ import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.TopRequest;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.spi.ClientService;
 import io.dynamo.transport.grpc.Permissions.Permission;
@@ -25,6 +26,7 @@ import java.security.cert.CertificateParsingException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -59,6 +61,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
             Map.entry("dynamo.internal.v1.Calls/Multiplex", Rule.CLIENT),
             Map.entry("dynamo.internal.v1.Batches/Read", Rule.READ),
             Map.entry("dynamo.internal.v1.Batches/Write", Rule.WRITE),
+            Map.entry("dynamo.internal.v1.Top/Count", Rule.READ),
             Map.entry("grpc.health.v1.Health/Check", Rule.CLIENT),
             Map.entry("grpc.health.v1.Health/Watch", Rule.CLIENT),
             Map.entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule.CLIENT),
@@ -153,10 +156,14 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
     /**
      * Checks one request, whether it is a call of its own or a part of a stream.
      *
-     * @return the request to serve; its {@code mode} field is cleared if it would create a store without permission
+     * @return the request to serve; its {@code mode} field is cleared if it would create a store without permission,
+     *     and a request for the keys of all stores is limited to the readable ones
      * @throws SecurityException if the caller lacks a permission
      */
     Message check(List<String> names, String method, Message request) {
+        if (request instanceof TopRequest top && !permissions.allows(names, Permission.READ, Permissions.ALL)) {
+            return isMember(names) ? top : limitToReadableStores(names, top);
+        }
         // A request without a store field needs the permission for all stores. An empty name means no store.
         FieldDescriptor storeField = request.getDescriptorForType().findFieldByName("store");
         String store = request instanceof InspectRequest inspect
@@ -166,8 +173,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         Rule rule = isTracedWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
         String missing = missingPermission(names, rule, store, mayWrite);
         if (missing != null && !isMember(names)) {
-            throw new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
-                    + ": see transport.grpc.access on the nodes");
+            throw denial(names, missing);
         }
         if (request instanceof OpenRequest open && open.getForDocuments() && !mayWrite && !isMember(names)) {
             return check(names, method, open.toBuilder().clearForDocuments().build());
@@ -178,6 +184,27 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         return mode == null || mayWrite || node.get().mode(store) != StoreMode.UNDECIDED || isMember(names)
                 ? request
                 : request.toBuilder().clearField(mode).build();
+    }
+
+    /** Checks the stores that a request names. If it names none, fills in those that the caller may read. */
+    private TopRequest limitToReadableStores(List<String> names, TopRequest top) {
+        Set<String> readable = permissions.grantedStores(names, Permission.READ);
+        for (String store : top.getStoresList()) {
+            if (!readable.contains(store)) {
+                throw denial(names, "permission to read store " + store);
+            }
+        }
+        if (readable.isEmpty()) {
+            throw denial(names, "permission to read any store");
+        }
+        return top.getStoresCount() > 0
+                ? top
+                : top.toBuilder().addAllStores(readable).build();
+    }
+
+    private static SecurityException denial(List<String> names, String missing) {
+        return new SecurityException("the certificate of " + String.join(", ", names) + " lacks " + missing
+                + ": see transport.grpc.access on the nodes");
     }
 
     /** Returns whether a write asks for a trace, which lists the key's versions and so needs the read permission. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -75,6 +76,13 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
     /** Returns whether a certificate with these names belongs to a client. If access is not configured, all do. */
     boolean isKnownClient(List<String> names) {
         return !enabled || names.stream().anyMatch(granted::containsKey);
+    }
+
+    /** Returns the stores for which the settings grant a permission to one of the names, in alphabetical order. */
+    Set<String> grantedStores(List<String> names, Permission permission) {
+        Set<String> stores = new TreeSet<>();
+        names.forEach(name -> stores.addAll(granted.getOrDefault(name, Map.of()).getOrDefault(permission, Set.of())));
+        return stores;
     }
 
     /** Returns whether one of the names has a permission. If access is not configured, all may read and write. */

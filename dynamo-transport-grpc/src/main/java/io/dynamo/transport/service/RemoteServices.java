@@ -37,6 +37,7 @@ public final class RemoteServices {
 
     private final Executor loop;
     private final Admission admission;
+    private final TopService top;
     private final ClientLongPolls longPolls =
             new ClientLongPolls(this, Runtime.getRuntime().maxMemory() / ClientLongPolls.HEAP_PARTS);
     private volatile @Nullable ClientService service; // the node; null until it has started
@@ -65,6 +66,7 @@ public final class RemoteServices {
                 }),
                 nanos -> node().hasAwaitedPrimaryWithin(nanos));
         this.loop = loop;
+        this.top = new TopService(this, timer);
     }
 
     /**
@@ -76,6 +78,7 @@ public final class RemoteServices {
         return List.of(
                 AdmittedCall.withConnectionContext(new KeyValueService(this, admission)),
                 AdmittedCall.withConnectionContext(new BatchesService(this)),
+                top.bindService(),
                 new AdminService(this, connectedIp).bindService());
     }
 

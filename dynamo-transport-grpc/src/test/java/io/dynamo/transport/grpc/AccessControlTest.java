@@ -16,6 +16,7 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.proto.BatchRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.TopRequest;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.spi.ClientService;
@@ -163,6 +164,28 @@ class AccessControlTest {
                                 control(ACCESS).check(List.of(name), "dynamo.internal.v1.Batches/" + method, request))
                         == null)
                 .containsExactly(allowed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "reader,           '',          carts",
+        "reader,           carts,       carts",
+        "reader,           carts wages, lacks permission to read store wages",
+        "writer,           '',          lacks permission to read any store",
+        "ops,              carts,       lacks permission to read store carts",
+        "stranger,         '',          lacks permission to read any store",
+        "shop.example.com, '',          ''",
+        "a,                wages,       wages"
+    })
+    void top_observesOnlyReadableStores(String name, String asked, String expected) {
+        List<String> stores = asked.isEmpty() ? List.of() : List.of(asked.split(" "));
+        TopRequest request = TopRequest.newBuilder().addAllStores(stores).build();
+        try {
+            var served = (TopRequest) control(ACCESS).check(List.of(name), "dynamo.internal.v1.Top/Count", request);
+            assertThat(String.join(" ", served.getStoresList())).isEqualTo(expected);
+        } catch (SecurityException e) {
+            assertThat(e).hasMessageContaining(name + " " + expected + ":");
+        }
     }
 
     @Test

@@ -43,6 +43,7 @@ public final class Main {
             DeleteCommand.class,
             ScanCommand.class,
             StatusCommand.class,
+            TopCommand.class,
             WaitReadyCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
