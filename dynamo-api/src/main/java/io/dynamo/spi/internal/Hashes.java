@@ -8,16 +8,15 @@ import java.util.zip.CRC32C;
  * Provides the hash functions and the checksum that nodes, clients and storage engines share. Thread-safe.
  */
 public final class Hashes {
-    // A key is hashed on the client and on each replica, and a new digest would be ten times the size of the key.
-    private static final ThreadLocal<MessageDigest> MD5 = ThreadLocal.withInitial(() -> find("MD5"));
-    // A prototype that is cloned for each use, because looking up an algorithm takes as long as hashing a key.
+    // Prototypes that are cloned for each use, because looking up an algorithm takes as long as hashing a key.
+    private static final MessageDigest MD5 = find("MD5");
     private static final MessageDigest SHA_256 = find("SHA-256");
 
     private Hashes() {}
 
     /** {@return the MD5 hash of the bytes} */
     public static byte[] md5(byte[] bytes) {
-        return MD5.get().digest(bytes);
+        return copy(MD5).digest(bytes);
     }
 
     /** {@return a new SHA-256 digest} */
