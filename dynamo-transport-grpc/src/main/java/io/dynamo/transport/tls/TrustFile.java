@@ -19,6 +19,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -189,7 +190,13 @@ public final class TrustFile extends X509ExtendedTrustManager {
         Matcher lists = REVOCATION_LIST.matcher(pem);
         List<CRL> revocations = List.copyOf(parser.generateCRLs(
                 PemFiles.bytes(lists.results().map(MatchResult::group).collect(Collectors.joining("\n")))));
-        for (Certificate authority : parser.generateCertificates(PemFiles.bytes(lists.replaceAll("")))) {
+        String rest = lists.replaceAll("");
+        Collection<? extends Certificate> certificates = parser.generateCertificates(PemFiles.bytes(rest));
+        // The JDK stops silently at a damaged block, which may be a revocation list that was cut short.
+        if (certificates.size() < rest.split("-----BEGIN", -1).length - 1) {
+            throw new CertificateException("a block is incomplete, or is neither a certificate nor a CRL");
+        }
+        for (Certificate authority : certificates) {
             authorities.setCertificateEntry("authority-" + authorities.size(), authority);
         }
         if (authorities.size() == 0) {
