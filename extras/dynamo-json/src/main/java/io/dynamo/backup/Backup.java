@@ -55,6 +55,7 @@ public final class Backup {
 
     private final Dynamo dynamo;
     private final Set<String> selectedStores = new TreeSet<>();
+    private String prefix = "";
     private boolean mayDegrade;
     private boolean isFullSpeed;
     private Duration maxWait = Duration.ofSeconds(30);
@@ -88,6 +89,32 @@ public final class Backup {
     public Backup store(String name) {
         selectedStores.add(name);
         return this;
+    }
+
+    /**
+     * Restricts the backup to the keys with a prefix, in each of its stores. The file records the prefix, so an {@linkplain
+     * Restore#exact() exact} restore deletes no other key.
+     *
+     * @throws IllegalArgumentException if the prefix is empty
+     * @throws IllegalStateException if another prefix is already selected
+     */
+    public Backup prefix(String prefix) {
+        if (!this.prefix.isEmpty() && !this.prefix.equals(prefix)) {
+            throw new IllegalStateException("prefix = " + prefix + "; this backup already has the prefix " + this.prefix
+                    + ": call Backup.of once for each prefix");
+        }
+        this.prefix = Prefixes.check(prefix);
+        return this;
+    }
+
+    /**
+     * {@return the prefix to which a backup file is restricted; empty if it covers all keys} The file is not verified.
+     *
+     * @throws IOException if its first line cannot be read
+     */
+    public static Optional<String> prefixOf(Path file) throws IOException {
+        Dependency.JACKSON.check(Backup.class);
+        return Optional.of(BackupReader.prefixOf(file)).filter(found -> !found.isEmpty());
     }
 
     /**
@@ -127,6 +154,7 @@ public final class Backup {
      * <p>If a store has lost more than a quarter of its keys since the earlier file was written, that file is
      * {@linkplain Summary#keptFile() kept} under another name. Partial files of killed backups are deleted.
      *
+     * @throws IllegalArgumentException if this backup has a {@link #prefix}, and the earlier file covers other keys
      * @see #writeTo(OutputStream)
      */
     public Summary writeTo(Path file) throws IOException {
@@ -141,10 +169,12 @@ public final class Backup {
                 || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw new IOException(file + "; allowed: a regular file in a directory that exists");
         }
+        PreviousBackup.checkReplaceable(target, prefix);
         try (PartialFile part = PartialFile.create(directory)) {
             Run run = new Run();
             Summary saved = run.write(Channels.newOutputStream(part.channel()));
             part.channel().force(true);
+            PreviousBackup.checkReplaceable(target, prefix); // another backup may have written it meanwhile
             Optional<Path> kept = PreviousBackup.keepIfNeeded(target, run.keysByStore, run.pace.now());
             Files.move(part.path(), target, StandardCopyOption.ATOMIC_MOVE);
             return new Summary(saved.stores(), saved.keys(), saved.completeBefore(), kept);
@@ -171,7 +201,7 @@ public final class Backup {
         private Optional<Instant> completeBefore = Optional.empty();
         private final Map<String, Long> keysByStore = new TreeMap<>();
         private long savedKeys;
-        private long total; // the estimated number of keys; 0 (unknown) if only some stores are saved
+        private long total; // the estimated number of keys; 0 (unknown) if only some keys are saved
 
         Summary write(OutputStream out) throws IOException {
             ClusterStatus status = awaitHints();
@@ -181,8 +211,8 @@ public final class Backup {
             List<String> documentStores = stores.keySet().stream()
                     .filter(name -> MembershipMapper.isDocumentStore(status, name))
                     .toList();
-            BackupWriter writer = new BackupWriter(out, stores, documentStores);
-            if (selectedStores.isEmpty()) {
+            BackupWriter writer = new BackupWriter(out, stores, documentStores, prefix);
+            if (selectedStores.isEmpty() && prefix.isEmpty()) {
                 long copies = status.getNodesList().stream()
                         .mapToLong(node -> node.getEntries())
                         .sum();
@@ -258,7 +288,7 @@ public final class Backup {
             RestoreLimits limits = MembershipMapper.restoreLimits(status);
             // Slices are ranges of the ring that are scanned in parallel. Each keeps N nodes busy, hence the division.
             int slices = Math.max(1, Pace.concurrency(status, isFullSpeed) / copiesPerKey(status));
-            ParallelScan scan = new ParallelScan(SavedKey.open(dynamo, name, mode), slices);
+            ParallelScan scan = new ParallelScan(SavedKey.open(dynamo, name, mode), prefix, slices);
             // A degraded backup lowers the read quorum by one after each quorum failure.
             int skippedReplicas = 0;
             int replicas = 0; // the read quorum; 0 means that it must be computed

@@ -24,6 +24,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class BackupWriter {
     static final String FORMAT = "dynamo-backup";
     static final int VERSION = 1;
+    /** The version of a file with a prefix. A reader of version 1 would delete all other keys in an exact restore. */
+    static final int PREFIX_VERSION = 2;
     // Also used by BackupReader, which limits lines rather than strings. The token limit fits any key's siblings.
     static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
@@ -37,9 +39,15 @@ final class BackupWriter {
     private final MessageDigest digest = Hashes.sha256();
     private final GZIPOutputStream out;
 
-    BackupWriter(OutputStream file, Map<String, StoreMode> stores, List<String> documentStores) throws IOException {
+    BackupWriter(OutputStream file, Map<String, StoreMode> stores, List<String> documentStores, String prefix)
+            throws IOException {
         out = new GZIPOutputStream(file, BUFFER_BYTES);
-        ObjectNode header = JSON.createObjectNode().put("format", FORMAT).put("version", VERSION);
+        ObjectNode header = JSON.createObjectNode().put("format", FORMAT);
+        if (prefix.isEmpty()) {
+            header.put("version", VERSION);
+        } else {
+            header.put("version", PREFIX_VERSION).put("prefix", prefix);
+        }
         ObjectNode modes = header.putObject("stores");
         stores.forEach((name, mode) -> modes.put(name, mode.name().toLowerCase(Locale.ROOT)));
         if (!documentStores.isEmpty()) {

@@ -18,12 +18,15 @@ import java.util.concurrent.CompletionStage;
  */
 final class ParallelScan {
     private final TypedStore<byte[]> store;
+    private final String prefix;
     // The next position of each unfinished slice, in round-robin order. Request i reads the page at position i.
     private final List<byte[]> positions = new ArrayList<>();
     private final Deque<CompletionStage<Page<Entry<byte[]>>>> requests = new ArrayDeque<>();
 
-    ParallelScan(TypedStore<byte[]> store, int slices) {
+    ParallelScan(TypedStore<byte[]> store, String prefix, int wantedSlices) {
         this.store = store;
+        this.prefix = prefix;
+        int slices = prefix.startsWith("{") ? 1 : wantedSlices; // a group lies in one partition
         for (int slice = 0; slice < slices; slice++) {
             positions.add(ScanPosition.startOf(slice, slices).bytes());
         }
@@ -36,7 +39,7 @@ final class ParallelScan {
     /** Returns the next page, which may be empty. After a failure, the next call requests the same page again. */
     List<Entry<byte[]>> next(Option... quorum) throws InterruptedIOException {
         while (requests.size() < positions.size()) {
-            requests.add(store.scanPage(positions.get(requests.size()), quorum));
+            requests.add(store.scanPage(prefix, positions.get(requests.size()), quorum));
         }
         try {
             Page<Entry<byte[]>> page = Pace.await(store.writer().store.environment(), requests.element());

@@ -19,6 +19,19 @@ final class PreviousBackup {
 
     private PreviousBackup() {}
 
+    /** Refuses to put a backup with a prefix in the place of a file that covers more keys, or may do so. */
+    static void checkReplaceable(Path file, String prefix) throws IOException {
+        if (prefix.isEmpty() || !Files.exists(file) || Files.size(file) == 0) {
+            return;
+        }
+        String covered = BackupReader.prefixOf(file);
+        if (!covered.startsWith(prefix)) {
+            throw new IllegalArgumentException(file + " is a backup of "
+                    + (covered.isEmpty() ? "all keys" : "the prefix " + covered) + ", which one of the prefix " + prefix
+                    + " must not replace: choose another file");
+        }
+    }
+
     /**
      * Renames the file if a store has lost more than a quarter of its keys since, and returns the new path.
      *

@@ -2,6 +2,7 @@ package io.dynamo.backup;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Entry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -118,6 +119,7 @@ final class RestoreRun {
     private final int concurrency;
     private final long verifyAfterNanos;
     private final CRC32C passChecksum = new CRC32C();
+    private String prefix; // empty for all keys; narrowed to the file's own prefix once that is known
     private long firstPassChecksum = -1;
     private long unverifiedBytes;
     private @Nullable UnavailableException lastFailure;
@@ -133,6 +135,7 @@ final class RestoreRun {
         this.file = options.file;
         this.store = options.store;
         this.key = options.key;
+        this.prefix = Objects.requireNonNullElse(options.prefix, "");
         this.newName = options.newName;
         this.mayOverwrite = options.mayOverwrite;
         this.isExact = options.isExact;
@@ -215,7 +218,8 @@ final class RestoreRun {
     /** Returns the next selected key, without its expired values; null at the end of the file. */
     private @Nullable SavedKey next(BackupReader reader) throws IOException {
         for (SavedKey saved = reader.next(); saved != null; saved = reader.next()) {
-            if ((store == null || store.equals(saved.store())) && (key == null || key.equals(saved.key()))) {
+            boolean isSelected = key == null ? saved.key().startsWith(prefix) : key.equals(saved.key());
+            if (isSelected && (store == null || store.equals(saved.store()))) {
                 return saved.asOf(pace.now());
             }
         }
@@ -247,6 +251,8 @@ final class RestoreRun {
             if (!skipsVerification) {
                 formats.verify(file);
             }
+            // An unverified file may be several backups in a row. It is never restored exactly.
+            prefix = skipsVerification ? prefix : Prefixes.intersect(prefix, reader.prefix());
             if (isExact && reader.completeBefore().isEmpty()) {
                 throw new IllegalArgumentException("--exact deletes every key that the file lacks, and " + file
                         + " is a degraded backup, which may lack keys: use --overwrite instead");
@@ -536,7 +542,7 @@ final class RestoreRun {
         }
         long[] kept = inFile.build().sorted().toArray();
         for (Map.Entry<String, TypedStore<byte[]>> target : targets.entrySet()) {
-            try (Stream<String> keys = target.getValue().keys(readQuorum(target.getKey()))) {
+            try (Stream<String> keys = listKeys(target.getValue(), readQuorum(target.getKey()))) {
                 Iterator<String> listed = keys.iterator();
                 restoreAll(() -> {
                     while (listed.hasNext()) {
@@ -553,6 +559,12 @@ final class RestoreRun {
                 throw stoppedException("while it listed the keys", e);
             }
         }
+    }
+
+    private Stream<String> listKeys(Store<byte[]> target, Option quorum) {
+        return prefix.isEmpty()
+                ? target.keys(quorum)
+                : target.scan(prefix, quorum).map(Entry::key);
     }
 
     private static long hash(MessageDigest digest, String store, String key) {

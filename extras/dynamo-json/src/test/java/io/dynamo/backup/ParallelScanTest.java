@@ -29,7 +29,7 @@ class ParallelScanTest {
             store.putAll(KEYS.stream().map(key -> Map.entry(key, new byte[16_000])));
 
             for (int slices : List.of(1, 3, 8, 11)) {
-                ParallelScan scan = new ParallelScan(store, slices);
+                ParallelScan scan = new ParallelScan(store, "", slices);
                 List<String> found = new ArrayList<>();
                 assertThatIllegalArgumentException().isThrownBy(() -> {
                     while (scan.hasNext()) {

@@ -276,11 +276,11 @@ class RestoreTest {
 
     @Test
     void newerFormat_isRefusedByName() throws IOException {
-        Files.writeString(file, unzipped().replace("\"version\":1", "\"version\":2"));
+        Files.writeString(file, unzipped().replace("\"version\":1", "\"version\":3"));
 
         assertThatIOException()
                 .isThrownBy(() -> Restore.from(file).into(node))
-                .withMessageContaining("format version 2; this release reads version 1");
+                .withMessageContaining("format version 3; this release reads versions 1 and 2");
     }
 
     @Test

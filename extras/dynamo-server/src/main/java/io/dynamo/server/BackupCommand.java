@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "%nExamples:",
             "  dynamo backup --output shop.jsonl.gz",
-            "  dynamo backup --store carts --output carts.jsonl.gz"
+            "  dynamo backup --store carts --output carts.jsonl.gz",
+            "  dynamo backup --prefix '{alice}' --output alice.jsonl.gz"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class BackupCommand implements Callable<Integer> {
@@ -52,6 +53,9 @@ final class BackupCommand implements Callable<Integer> {
 
     @Option(names = "--store", paramLabel = "STORE", description = "Saves only this store; may be repeated.")
     private List<String> stores = new ArrayList<>();
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Saves only the keys with this prefix.")
+    private @Nullable String prefix;
 
     @Option(names = "--degraded", description = "Continues without members that are down; may miss recent writes.")
     private boolean mayDegrade;
@@ -73,6 +77,7 @@ final class BackupCommand implements Callable<Integer> {
                 ProgressBar bar = new ProgressBar(err)) {
             Backup backup = Backup.of(client).onProgress(bar);
             stores.forEach(backup::store);
+            Optional.ofNullable(prefix).ifPresent(backup::prefix);
             if (mayDegrade) {
                 backup.degraded();
             }
@@ -88,6 +93,7 @@ final class BackupCommand implements Callable<Integer> {
                 ProgressBar.keysText(saved.keys()),
                 saved.stores(),
                 describeCompleteness(saved.completeBefore()));
+        Optional.ofNullable(prefix).map(BackupCommand::describePrefix).ifPresent(err::println);
         saved.keptFile()
                 .ifPresent(kept ->
                         err.println("The previous backup may have keys that the cluster has lost, so it was kept as "
@@ -106,6 +112,10 @@ final class BackupCommand implements Callable<Integer> {
             dynamo.err()
                     .println("Other users may be able to read this backup, unlike with --output: " + e.getMessage());
         }
+    }
+
+    static String describePrefix(String prefix) {
+        return "The file covers only the keys with the prefix " + Escapes.key(prefix) + ".";
     }
 
     /** Describes a backup, given the time before which it has all acknowledged writes; empty if there is none. */

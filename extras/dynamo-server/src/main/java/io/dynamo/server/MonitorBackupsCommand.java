@@ -1,8 +1,10 @@
 package io.dynamo.server;
 
+import io.dynamo.backup.Backup;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.File;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -16,7 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "monitor-backups",
         description = {
             "Serves metrics about a directory of backups, until it is stopped.",
-            "Reports the time of the newest *.jsonl.gz, and whether a file named 'failed' exists."
+            "Reports the time of the newest *.jsonl.gz, and whether a file named 'failed' exists.",
+            "Ignores backups of a prefix."
         },
         footer = {"%nExamples:", "  dynamo monitor-backups /backups --http-port 7180"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -67,6 +70,19 @@ final class MonitorBackupsCommand implements Callable<Integer> {
         // An unreadable directory reports time 0, so that the alert for overdue backups fires.
         return backups == null
                 ? 0
-                : Stream.of(backups).mapToLong(File::lastModified).max().orElse(defaultMillis);
+                : Stream.of(backups)
+                        .filter(file -> !hasPrefix(file))
+                        .mapToLong(File::lastModified)
+                        .max()
+                        .orElse(defaultMillis);
+    }
+
+    /** A monitor that runs as another user cannot read the backups, and must judge them by their names. */
+    private static boolean hasPrefix(File backup) {
+        try {
+            return Backup.prefixOf(backup.toPath()).isPresent();
+        } catch (IOException e) {
+            return false;
+        }
     }
 }

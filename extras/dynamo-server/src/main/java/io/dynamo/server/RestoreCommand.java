@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import picocli.CommandLine.ParentCommand;
             "  dynamo restore shop.jsonl.gz",
             "  dynamo restore shop.jsonl.gz --store carts --key alice --overwrite",
             "  dynamo restore shop.jsonl.gz --store carts --exact --dry-run",
+            "  dynamo restore shop.jsonl.gz --all-stores --prefix '{alice}' --exact",
             "  dynamo restore shop.jsonl.gz --store carts --into carts-monday"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -50,6 +52,9 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(names = "--key", paramLabel = "KEY", description = "Restores only this key of the store.")
     private @Nullable String key;
+
+    @Option(names = "--prefix", paramLabel = "PREFIX", description = "Changes only the keys with this prefix.")
+    private @Nullable String prefix;
 
     @Option(names = "--into", paramLabel = "STORE", description = "Writes the store under this name.")
     private @Nullable String into;
@@ -92,6 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
         Restore restore = Restore.from(from);
         Optional.ofNullable(store).ifPresent(restore::store);
         Optional.ofNullable(key).ifPresent(restore::key);
+        Optional.ofNullable(prefix).ifPresent(restore::prefix);
         Optional.ofNullable(into).ifPresent(restore::as);
         applyIf(isAllStores, restore::allStores);
         applyIf(mayOverwrite, restore::overwrite);
@@ -115,6 +121,7 @@ final class RestoreCommand implements Callable<Integer> {
         }
         err.println((isDryRun ? "A dry run: nothing was changed. " : "")
                 + BackupCommand.describeCompleteness(summary.completeBefore()));
+        Backup.prefixOf(from).map(BackupCommand::describePrefix).ifPresent(err::println);
         if (summary.keys().containsKey(Restore.Effect.KEPT)) {
             err.println("Keys whose value differs from the backup were kept; --overwrite replaces them.");
         }

@@ -89,7 +89,7 @@ class ReadTrafficTest {
         for (int slice = 0; slice < 4; slice++) {
             byte[] position = ScanPosition.startOf(slice, 4).bytes();
             while (position.length > 0) {
-                var page = TypedStore.of(store).scanPage(position, Option.r(3));
+                var page = TypedStore.of(store).scanPage("", position, Option.r(3));
                 cluster.time.runUntil(page::isDone, TestCluster.SECOND);
                 keys += page.get().items().size();
                 position = page.get().next();
