@@ -29,7 +29,7 @@ final class HashedLines extends Reader {
     boolean next() throws IOException {
         hashed.flush();
         beforeLine = Hashes.copy(digest);
-        text.mark(1);
+        text.mark(2); // the read may first skip the line feed of a CRLF
         isAtEndOfLine = text.read() < 0;
         text.reset();
         return !isAtEndOfLine;
