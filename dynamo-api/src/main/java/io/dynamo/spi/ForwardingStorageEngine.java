@@ -89,6 +89,11 @@ public abstract class ForwardingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public void eraseDeleted(Consumer<@Nullable StorageException> completion) {
+        delegate().eraseDeleted(completion);
+    }
+
+    @Override
     public Map<String, Long> statistics() {
         return delegate().statistics();
     }

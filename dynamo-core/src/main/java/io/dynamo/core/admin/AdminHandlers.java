@@ -43,6 +43,7 @@ final class AdminHandlers {
     private final StatusReporter reporter;
     private final BiFunction<String, Executor, ByteStore> stores;
     private final Executor answers;
+    private final PurgeSteps purge;
 
     // Accessed only on the node's first lane, so it needs no lock.
     private final Map<FeedId, EventFeed> feeds = new LinkedHashMap<>();
@@ -55,6 +56,7 @@ final class AdminHandlers {
         this.core = core;
         this.admin = admin;
         this.reporter = reporter;
+        this.purge = new PurgeSteps(core);
         this.stores = stores;
         this.answers = core.runtime().answers();
     }
@@ -144,6 +146,7 @@ final class AdminHandlers {
                         () -> out.setEvents(fetchEvents(request)),
                         core.firstLane().lane()::execute);
             }
+            case PURGE -> purge.poll(request.getPurge()).thenAccept(out::setPurge);
             case REQUEST_NOT_SET -> throw unknownRequest();
         };
     }

@@ -197,6 +197,23 @@ public final class Tombstones implements CommitParticipant, PurgeFilter {
         return new Page(List.copyOf(due.values()), isLast ? null : entries.get(visited - 1));
     }
 
+    /**
+     * Searches a page of the queue for a record that was deleted by a time and is not purged yet. Changes nothing.
+     *
+     * @param after the end of the previous page; null for the first page
+     */
+    Page readDeletedPage(int partition, long deletedByMillis, @Nullable Due after, int limit) {
+        long dueMillis = deletedByMillis + policy.millis();
+        List<Due> entries = queue.readDue(partition, dueMillis, after, limit);
+        for (Due item : entries) {
+            StoredRecord record = readQueuedRecord(replica, engine, item.key());
+            if (record == null || policy.dueMillis(item.key(), record.set()) <= dueMillis) {
+                return new Page(List.of(new Candidate(item.key(), Digest.NONE, CausalContext.EMPTY)), after);
+            }
+        }
+        return new Page(List.of(), entries.size() < limit ? null : entries.getLast());
+    }
+
     /** Returns false if no record of a partition is due at a time. Reads no storage. */
     boolean mayBeDue(int partition, long nowMillis) {
         return queue.mayBeDue(partition, nowMillis);

@@ -51,7 +51,7 @@ final class BlobCollector {
         return Math.max(0, garbageBytes() - uncollectableBytes);
     }
 
-    private long garbageBytes() throws RocksDBException {
+    long garbageBytes() throws RocksDBException {
         return db.getLongProperty(records, "rocksdb.live-blob-file-garbage-size");
     }
 

@@ -1,16 +1,25 @@
 package io.dynamo.storage.rocksdb;
 
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.spi.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -67,7 +76,15 @@ final class Reclaimer {
 
     private static final double PAUSE_ROUNDS_MAX = 256;
 
+    /** A collection rounds its steps down to whole blob files, so one may leave some of them. */
+    private static final int ERASE_COLLECTIONS_MAX = 4;
+    /** RocksDB deletes a replaced file only when the scans that use it have ended. An erase waits 10 s for that. */
+    private static final int ERASE_CHECKS_MAX = 100;
+
+    private static final long ERASE_CHECK_MILLIS = 100;
+
     private final NativeDatabase database;
+    private final RocksDbSettings settings;
     private final RocksDB db;
     private final BlobCollector blobs;
     private final ScheduledExecutorService executor;
@@ -84,7 +101,9 @@ final class Reclaimer {
     private final AtomicLong compactions = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
 
-    Reclaimer(NativeDatabase database, Path path) {
+    Reclaimer(NativeDatabase database, RocksDbSettings settings) {
+        Path path = settings.path();
+        this.settings = settings;
         this.database = database;
         this.db = database.db();
         this.blobs = new BlobCollector(database, path);
@@ -159,6 +178,71 @@ final class Reclaimer {
         }
     }
 
+    /** Implements {@link StorageEngine#eraseDeleted}: rewrites the files, and checks that the old ones are gone. */
+    void erase(Consumer<@Nullable StorageException> completion) {
+        schedule(0, completion, () -> {
+            try {
+                awaitDeletion(rewriteFiles(), ERASE_CHECKS_MAX, completion);
+            } catch (RocksDBException | IOException | RuntimeException e) {
+                completion.accept(RocksDbErrors.failed("erasing deleted values", settings.path(), e));
+            }
+        });
+    }
+
+    /** Returns the files that may hold deleted values. All of them are obsolete by now. */
+    private List<Path> rewriteFiles() throws RocksDBException, IOException {
+        try (FlushOptions flush = new FlushOptions()) {
+            db.flush(flush); // the default column family, which would keep an old log alive
+        }
+        flushAll();
+        List<Path> old = new ArrayList<>(files(".log"));
+        old.removeLast(); // the flush has begun this log
+        List<Path> oldBlobs = files(".blob");
+        old.addAll(files(".sst"));
+        db.compactRange(db.getDefaultColumnFamily(), /* begin= */ null, /* end= */ null, options);
+        compactTables(EnumSet.allOf(KeySpace.class));
+        // Now RocksDB knows the garbage in blob files. Under load there is always new garbage, so the old files decide.
+        for (int i = 0; blobs.garbageBytes() > 0 && oldBlobs.stream().anyMatch(Files::exists); i++) {
+            if (i == ERASE_COLLECTIONS_MAX) {
+                old.addAll(oldBlobs);
+                break;
+            }
+            blobs.collect(options, tableBytes(KeySpace.RECORDS));
+        }
+        return old;
+    }
+
+    /** Lists the database's files of one kind, the oldest first. Their names are numbers of at least six digits. */
+    private List<Path> files(String suffix) throws IOException {
+        try (Stream<Path> all = Files.list(settings.database())) {
+            return all.filter(file -> file.toString().endsWith(suffix))
+                    .sorted(Comparator.<Path>comparingInt(
+                                    file -> file.toString().length())
+                            .thenComparing(Comparator.naturalOrder()))
+                    .toList();
+        }
+    }
+
+    private void awaitDeletion(List<Path> files, int checksLeft, Consumer<@Nullable StorageException> completion) {
+        List<Path> left = files.stream().filter(file -> !Files.notExists(file)).toList();
+        if (left.isEmpty()) {
+            completion.accept(null);
+        } else if (checksLeft == 0) {
+            completion.accept(new StorageException(
+                    left.getFirst() + " may hold deleted values, and is still in use: try again", /* cause= */ null));
+        } else {
+            schedule(ERASE_CHECK_MILLIS, completion, () -> awaitDeletion(left, checksLeft - 1, completion));
+        }
+    }
+
+    private void schedule(long delayMillis, Consumer<@Nullable StorageException> ifClosed, Runnable task) {
+        try {
+            var _ = executor.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            ifClosed.accept(RocksDbErrors.closed(settings.path()));
+        }
+    }
+
     private boolean updateEstimateAndCheckDue() throws RocksDBException {
         long bytes = 0;
         double deleted = 0;
@@ -197,13 +281,17 @@ final class Reclaimer {
         return Math.min(1, 2.0 * deletions / Math.max(1, entries));
     }
 
-    private void compactTables(Set<KeySpace> spaces) throws RocksDBException {
+    private void flushAll() throws RocksDBException {
         List<ColumnFamilyHandle> families =
                 Stream.of(KeySpace.values()).map(database::handle).toList();
         // Flush all key spaces, because RocksDB deletes a write-ahead log only when all have flushed their part of it.
         try (FlushOptions flush = new FlushOptions()) {
             db.flush(flush, families);
         }
+    }
+
+    private void compactTables(Set<KeySpace> spaces) throws RocksDBException {
+        flushAll();
         for (KeySpace space : spaces) {
             db.compactRange(database.handle(space), /* begin= */ null, /* end= */ null, options);
         }

@@ -13,6 +13,7 @@ import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.store.TypedStore;
 import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.testsupport.Tier;
 import java.time.Duration;
@@ -137,6 +138,19 @@ class ErasingTest {
 
         assertThat(StoredValues.count(cluster, "profiles", "k")).isZero();
         assertThat(stored()).doesNotContain("secret", "Quay", "bob");
+    }
+
+    @Test
+    void purgeCommand_deletesAnEditWhichHasLostToADelete_andNoRecord() {
+        profiles("a").put("other", NEW);
+        updateBeside(() -> profiles("b").delete("k"));
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(StoredValues.count(cluster, "profiles", "k")).isPositive();
+
+        TypedStore.of(raw("c")).prepareLeftoverDelete().block(_ -> {});
+
+        assertThat(StoredValues.count(cluster, "profiles", "k")).isZero();
+        assertThat(raw("c").keys()).containsExactly("other");
     }
 
     @Test

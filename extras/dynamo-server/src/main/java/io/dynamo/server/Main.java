@@ -47,6 +47,7 @@ public final class Main {
             WaitReadyCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            PurgeCommand.class,
             MonitorBackupsCommand.class,
             PlanCommand.class);
 
