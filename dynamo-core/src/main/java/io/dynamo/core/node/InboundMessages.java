@@ -15,6 +15,10 @@ import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +28,12 @@ final class InboundMessages {
     private final NodeServices services;
     private final MembershipService membership;
     private final NodeLanes lanes;
-    private final BatchDispatcher batches;
     private final RequestFilter filter;
 
-    InboundMessages(NodeServices services, MembershipService membership, NodeLanes lanes, BatchDispatcher batches) {
+    InboundMessages(NodeServices services, MembershipService membership, NodeLanes lanes) {
         this.services = services;
         this.membership = membership;
         this.lanes = lanes;
-        this.batches = batches;
         this.filter = new RequestFilter(services, membership);
     }
 
@@ -78,7 +80,7 @@ final class InboundMessages {
             return;
         }
         if (request instanceof BatchReplicaRequest batch) {
-            batches.serve(this, caller, envelope, batch);
+            onBatch(caller, envelope, batch);
             return;
         }
         RequestTarget to = RequestTarget.of(request, services.partitions());
@@ -91,35 +93,86 @@ final class InboundMessages {
         if (request instanceof PollKeyRequest || request instanceof PollGroupRequest) {
             countDropped(lane.longPolls().offer(task));
         } else {
-            offer(lane, caller, request, task);
+            filter.offer(lane.lane(), caller, request, task, queueMax());
         }
     }
 
     /** Serves a request on its lane. {@code key} is null if the request concerns a whole partition. */
-    void serve(
+    private void serve(
             NodeLane lane,
             Caller caller,
             Envelope envelope,
             @Nullable StoredKey key,
             Message.Request request,
             long arrivedNanos) {
-        // Read "dropping" before the placement. A drop changes the placement and then clears "dropping", so in this
-        // order at least one of the two checks notices it.
-        boolean isDropping = key != null && services.stores().dropping().contains(key.store());
-        // The placement may have changed while the request was queued. A write under the old placement could miss a
-        // new primary that has already copied the partition from this node.
-        if (isDropping || envelope.placement() != membership.placementDigest()) {
-            filter.rejectPlacement(caller);
-            return;
-        }
-        // Skip the request if its sender's timeout has passed, because it would only delay other requests.
-        if (services.runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros())) {
+        if (!isPlacementCurrent(envelope, key == null ? null : key.store())) {
+            membership.reject(caller, Rejection.Reason.OTHER_PLACEMENT);
+        } else if (isAwaited(caller, arrivedNanos)) {
             lane.handlers().serve(caller, key, request);
         }
     }
 
-    void offer(NodeLane lane, Caller caller, Message.Request request, Runnable task) {
-        filter.offer(lane.lane(), caller, request, task, queueMax());
+    /** Splits another node's batch by lane (ADR 0060). A lane that is full or stuck denies only its own entries. */
+    private void onBatch(Caller caller, Envelope envelope, BatchReplicaRequest request) {
+        List<StoredKey> keys;
+        try {
+            keys = request.entries().stream()
+                    .map(entry -> services.storedKeyOf(request.store(), entry.key()))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return;
+        }
+        Map<Integer, List<Integer>> indexesByLane = new TreeMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            indexesByLane
+                    .computeIfAbsent(
+                            lanes.of(keys.get(i).partition()).requests().laneNumber(), _ -> new ArrayList<>())
+                    .add(i);
+        }
+        ServedBatch batch = new ServedBatch(caller, request, keys);
+        long arrivedNanos = services.runtime().nanoTime();
+        indexesByLane.forEach((number, indexes) -> {
+            NodeLane lane = lanes.all().get(number);
+            long bytes = 0;
+            for (int index : indexes) {
+                bytes += request.entries().get(index).set().encodedBytes();
+            }
+            Runnable task = () -> serveSlice(lane, batch, indexes, envelope, arrivedNanos);
+            if (filter.tryOffer(lane.lane(), task, queueMax(), bytes) != null) {
+                services.stats().shed();
+                batch.deny(indexes);
+            }
+        });
+    }
+
+    /** Serves entries for one time slice. The other tasks of the lane go before the rest, which is checked again. */
+    private void serveSlice(
+            NodeLane lane, ServedBatch batch, List<Integer> indexes, Envelope envelope, long arrivedNanos) {
+        if (!isPlacementCurrent(envelope, batch.request.store())) {
+            batch.deny(indexes);
+        } else if (isAwaited(batch.caller, arrivedNanos)) {
+            int served = lane.replicaRequests().serveSlice(batch, indexes);
+            if (served < indexes.size()) {
+                List<Integer> rest = List.copyOf(indexes.subList(served, indexes.size()));
+                lane.lane().executeLater(() -> serveSlice(lane, batch, rest, envelope, arrivedNanos));
+            }
+        }
+    }
+
+    /**
+     * Returns whether a request that was queued still has this node's placement. A write under the old placement could
+     * miss a new primary that has already copied the partition from this node.
+     */
+    private boolean isPlacementCurrent(Envelope envelope, @Nullable String store) {
+        // Read "dropping" before the placement. A drop changes the placement and then clears "dropping", so in this
+        // order at least one of the two checks notices it.
+        boolean isDropping = store != null && services.stores().dropping().contains(store);
+        return !isDropping && envelope.placement() == membership.placementDigest();
+    }
+
+    /** Returns false once the sender's timeout has passed: its request would only delay other requests. */
+    private boolean isAwaited(Caller caller, long arrivedNanos) {
+        return services.runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros());
     }
 
     private void countDropped(boolean wasQueued) {

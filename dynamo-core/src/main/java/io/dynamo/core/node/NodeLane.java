@@ -23,6 +23,7 @@ import io.dynamo.spi.internal.KeyGroups;
  * @param groups holds the long polls of {@link KeyGroups}
  * @param handoff delivers hints, and writes that a primary replica has missed
  * @param handlers serve requests of other nodes
+ * @param replicaRequests serves the reads and writes among them, including batches
  * @param antiEntropy compares partitions with their other primaries
  * @param purge removes tombstones
  * @param ownership notifies anti-entropy and purging of the partitions that this node owns
@@ -36,6 +37,7 @@ record NodeLane(
         GroupLongPolls groups,
         Handoff handoff,
         RequestHandlers handlers,
+        ReplicaRequestHandler replicaRequests,
         AntiEntropy antiEntropy,
         PurgeLane purge,
         OwnedPartitions ownership) {

@@ -30,11 +30,14 @@ import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.runtime.TimeSlice;
+import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
@@ -62,7 +65,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests of other nodes for the partitions of one {@link Lane}: gets, puts, scans,
+ * Serves the requests of other nodes for the partitions of one {@link Lane}: gets, puts, batches, scans,
  * {@linkplain io.dynamo.internal.watch long polls}, health probes, and writes forwarded for coordination (Dynamo §4.5).
  *
  * <p>This node stores a put either as a {@linkplain io.dynamo.api primary} or as a fallback, which keeps a hint for the
@@ -136,9 +139,14 @@ final class ReplicaRequestHandler {
         caller.reply(new ProbeResponse());
     }
 
-    /** Rejects a read, and returns true, if the partition may lack data: "not found" could then be a wrong answer. */
+    /** Returns whether a partition may lack data. It serves no reads then, because "not found" could be wrong. */
+    private boolean isRecovering(int partition) {
+        return services.recovery().hasLost(partition);
+    }
+
+    /** Rejects a read, and returns true, if the partition is recovering. */
     private boolean rejectIfRecovering(Caller caller, int partition) {
-        boolean isRecovering = services.recovery().hasLost(partition);
+        boolean isRecovering = isRecovering(partition);
         if (isRecovering) {
             caller.reject(Rejection.Reason.RECOVERING, "of partition " + partition);
         }
@@ -202,16 +210,79 @@ final class ReplicaRequestHandler {
                         .whenEnded(done);
                 return;
             }
-            boolean hasStaleRetry = replica.merge(key, request.set(), request.truncated(), policy, role, done);
-            // The request contained a late retry of a write that is already overwritten here. The other primaries may
-            // have accepted that retry, so schedule this record for delivery to them.
-            if (hasStaleRetry && primaries.owns(key)) {
-                List<String> otherPrimaries = new ArrayList<>(primaries.ids(key));
-                otherPrimaries.remove(services.self().id());
-                handoffs.recordMissedWrite(key, otherPrimaries);
-            }
+            merge(key, request.set(), request.truncated(), policy, role, done);
         } catch (NoRoomException e) {
             caller.reject(Rejection.Reason.HINTS_FULL, String.valueOf(e.getMessage()));
+        } catch (StorageException e) {
+            done.accept(e);
+        }
+    }
+
+    private void merge(
+            StoredKey key,
+            VersionSet set,
+            CausalContext truncated,
+            RecordPolicy policy,
+            ReplicaRole role,
+            Consumer<@Nullable StorageException> done) {
+        boolean hasStaleRetry = replica.merge(key, set, truncated, policy, role, done);
+        // The request contained a late retry of a write that is already overwritten here. The other primaries may
+        // have accepted that retry, so schedule this record for delivery to them.
+        if (hasStaleRetry && primaries.owns(key)) {
+            List<String> otherPrimaries = new ArrayList<>(primaries.ids(key));
+            otherPrimaries.remove(services.self().id());
+            handoffs.recordMissedWrite(key, otherPrimaries);
+        }
+    }
+
+    /** Serves the first of the given entries of a batch, for one {@link TimeSlice}. Returns how many it has served. */
+    int serveSlice(ServedBatch batch, List<Integer> indexes) {
+        RecordPolicy ofStore = services.policy(batch.request.store()).policy();
+        RecordPolicy policy = batch.request.sync() ? ofStore.synced() : ofStore;
+        TimeSlice slice = services.startSlice();
+        int served = 0;
+        for (; served < indexes.size() && slice.hasTime(); served++) {
+            if (batch.request.isWrite()) {
+                putEntry(batch, indexes.get(served), policy);
+            } else {
+                compareEntry(batch, indexes.get(served));
+            }
+        }
+        return served;
+    }
+
+    private void compareEntry(ServedBatch batch, int index) {
+        StoredKey key = batch.keys.get(index);
+        if (isRecovering(key.partition())) {
+            batch.answer(index, /* isConfirmed= */ false);
+            return;
+        }
+        CausalContext expected = batch.request.entries().get(index).set().context();
+        Runnable emitServed = servedEventEmitter(batch.caller, key);
+        replica.read(key, (set, _) -> {
+            if (set != null) {
+                emitServed.run();
+            }
+            batch.answer(index, set != null && expected.equals(set.context()));
+        });
+    }
+
+    private void putEntry(ServedBatch batch, int index, RecordPolicy policy) {
+        StoredKey key = batch.keys.get(index);
+        if (!primaries.owns(key)) {
+            batch.answer(index, /* isConfirmed= */ false);
+            return;
+        }
+        BatchReplicaRequest.Entry entry = batch.request.entries().get(index);
+        Runnable emitServed = servedEventEmitter(batch.caller, key);
+        Consumer<@Nullable StorageException> done = failure -> {
+            if (failure == null) {
+                emitServed.run();
+            }
+            batch.answer(index, failure == null);
+        };
+        try {
+            merge(key, entry.set(), entry.truncated(), policy, ReplicaRole.PRIMARY, done);
         } catch (StorageException e) {
             done.accept(e);
         }

@@ -10,13 +10,13 @@ import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
-import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.internal.operation.OperationLimit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects requests that were sent to an earlier {@link Incarnation} of this node, assume another {@link Placement},
@@ -44,7 +44,7 @@ final class RequestFilter {
         }
         if (envelope.placement() != membership.placementDigest()
                 || caller.peer().isRemoved()) {
-            rejectPlacement(caller);
+            reject(caller, Rejection.Reason.OTHER_PLACEMENT);
             return false;
         }
         if (membership.isTooOld(envelope)) {
@@ -57,13 +57,22 @@ final class RequestFilter {
 
     /** Queues a request on its lane, unless that is stuck or has too many tasks, or all lanes hold too many bytes. */
     void offer(Lane lane, Caller caller, Message.Request request, Runnable task, int queueMax) {
-        long bytes = valueBytes(request);
+        Rejection rejection = tryOffer(lane, task, queueMax, valueBytes(request));
+        if (rejection != null) {
+            refuse(caller, request, rejection);
+        }
+    }
+
+    /** Queues a task that holds {@code bytes} of values. Returns null if it was queued, and otherwise the reason. */
+    @Nullable
+    Rejection tryOffer(Lane lane, Runnable task, int queueMax, long bytes) {
         if (LaneWatchdog.isStuck(lane, STUCK_NANOS)) {
-            refuse(caller, request, Rejection.Reason.STUCK, LaneWatchdog.PROBLEM);
+            return new Rejection(Rejection.Reason.STUCK, LaneWatchdog.PROBLEM);
         } else if (bytes == 0 ? !lane.offer(task, queueMax) : !offerCounted(lane, task, queueMax, bytes)) {
             String detail = "a lane has " + queueMax + " waiting tasks (limits.lane-queue), or large ones";
-            refuse(caller, request, Rejection.Reason.OVERLOADED, detail);
+            return new Rejection(Rejection.Reason.OVERLOADED, detail);
         }
+        return null;
     }
 
     private boolean offerCounted(Lane lane, Runnable task, int queueMax, long bytes) {
@@ -77,26 +86,10 @@ final class RequestFilter {
     }
 
     private static long valueBytes(Message.Request request) {
-        if (request instanceof BatchReplicaRequest batch) {
-            long bytes = 0;
-            for (BatchReplicaRequest.Entry entry : batch.entries()) {
-                bytes += entry.set().encodedBytes();
-            }
-            return bytes;
-        }
         if (request instanceof CoordinatePutRequest put) {
             return put.write().value() == null ? 0 : put.write().value().length;
         }
         return request instanceof PutReplicaRequest put ? put.set().encodedBytes() : 0;
-    }
-
-    void rejectPlacement(Caller caller) {
-        if (caller.batch() == null) {
-            reject(caller, Rejection.Reason.OTHER_PLACEMENT);
-        } else {
-            // This is an entry of a batch. Avoid membership.reject, which would send a rejection and a heartbeat each.
-            caller.reject(Rejection.Reason.OTHER_PLACEMENT, "the placement has changed");
-        }
     }
 
     private void reject(Caller caller, Rejection.Reason reason) {
@@ -106,15 +99,15 @@ final class RequestFilter {
     /**
      * Refuses a request that its lane cannot take. A read is rejected, so that its sender asks another replica. A write
      * is dropped instead, and its sender resends it: a rejection would mean "not applied", but the network may have
-     * delivered the write twice, and the other copy may be queued. Rejecting a batch only leaves its keys unconfirmed.
+     * delivered the write twice, and the other copy may be queued.
      */
-    private void refuse(Caller caller, Message.Request request, Rejection.Reason reason, String detail) {
+    private void refuse(Caller caller, Message.Request request, Rejection rejection) {
         boolean isWrite = request instanceof PutReplicaRequest || request instanceof CoordinatePutRequest;
         if (isWrite || request instanceof ProbeRequest) {
             stats.dropped();
         } else {
             stats.shed();
-            caller.reject(reason, detail);
+            caller.reply(rejection);
         }
     }
 }

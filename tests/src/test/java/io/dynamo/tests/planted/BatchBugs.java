@@ -14,9 +14,9 @@ final class BatchBugs {
             named("a batch reads only its coordinator", "putAll_replacesAValueThatItsCoordinatorHasMissed")
                     .in("BatchRead", "terms(plan.r(),", "terms(1,"),
             named("a primary confirms any context of a batch", "putAll_replacesAValueThatItsCoordinatorHasMissed")
-                    .in("BatchDispatcher", "entry.set().context().equals(get.set().context())", "true"),
+                    .in("ReplicaRequestHandler", "expected.equals(set.context())", "true"),
             named("a batch read accepts a stale replica", "getAll_repairsAStaleReplica_andReadsPastAStaleCoordinator")
-                    .in("BatchDispatcher", "entry.set().context().equals(", "entry.set().context().covers("),
+                    .in("ReplicaRequestHandler", "expected.equals(", "expected.covers("),
             named("a batch read drops siblings", "getAll_ofManyKeys_sendsOnlyBatches_andReturnsWhatGetsDo")
                     .in("BatchRead", "withValues ? own :", "withValues ? own.lastWriteOnly() :"),
             named("a batch creates a record that exists", "importOfRecords_keepsTheFieldsThatItsClassLacks")
@@ -35,7 +35,7 @@ final class BatchBugs {
                             "markUnconfirmed(write.id());",
                             "markUnconfirmed(write.id()); writer.queue.leave(key, turn);"),
             named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAPrimaryWhoseStorageFails")
-                    .in("BatchDispatcher", "response instanceof PutReplicaResponse", "true"),
+                    .in("ReplicaRequestHandler", "answer(index, failure == null)", "answer(index, true)"),
             named(
                             "a batch counts a primary that has lost its data",
                             "batch_doesNotCountAPrimaryThatHasLostItsDataSince")

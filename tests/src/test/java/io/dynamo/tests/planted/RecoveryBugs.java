@@ -9,10 +9,7 @@ final class RecoveryBugs {
 
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("a recovering node answers reads")
-                    .in(
-                            "ReplicaRequestHandler",
-                            "boolean isRecovering = services.recovery().hasLost(partition);",
-                            "boolean isRecovering = false;")
+                    .in("ReplicaRequestHandler", "return services.recovery().hasLost(partition);", "return false;")
                     .breaks("I6")
                     .inProfile("returns")
                     .failsTest("DiskLossRecoveryTest", "wipedNode_acceptsWrites_andRefusesReadsUntilRecovered"),

@@ -1,0 +1,42 @@
+package io.dynamo.core.node;
+
+import io.dynamo.core.peer.Caller;
+import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Collects a replica's answers to the entries of another node's batch, and replies once all are in. Thread-safe. */
+final class ServedBatch {
+    final Caller caller;
+    final BatchReplicaRequest request;
+    /** The key of each entry. */
+    final List<StoredKey> keys;
+
+    // Each lane sets its own elements, and the counter publishes them.
+    private final Boolean[] confirmed;
+    private final AtomicInteger unanswered;
+
+    ServedBatch(Caller caller, BatchReplicaRequest request, List<StoredKey> keys) {
+        this.caller = caller;
+        this.request = request;
+        this.keys = keys;
+        this.confirmed = new Boolean[keys.size()];
+        this.unanswered = new AtomicInteger(keys.size());
+    }
+
+    /** Records whether an entry's write was stored or, for a read, whether the replica has the entry's context. */
+    void answer(int index, boolean isConfirmed) {
+        if (confirmed[index] == null) {
+            confirmed[index] = isConfirmed;
+            if (unanswered.decrementAndGet() == 0) {
+                caller.reply(new BatchReplicaResponse(List.of(confirmed)));
+            }
+        }
+    }
+
+    void deny(List<Integer> indexes) {
+        indexes.forEach(index -> answer(index, /* isConfirmed= */ false));
+    }
+}
