@@ -2,6 +2,7 @@ package io.dynamo.core.antientropy;
 
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.MerkleTree;
+import io.dynamo.core.merkle.RecordHasher;
 import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.merkle.TreeNodeId;
 import io.dynamo.core.replica.CommitBatch;
@@ -16,9 +17,7 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import io.dynamo.spi.internal.Hashes;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class PartitionTrees implements CommitParticipant {
     private final StorageEngine engine;
     private final Set<StoredKey> staged;
     private final PerPartition<Partition> partitions = new PerPartition<>();
-    private final MessageDigest sha = Hashes.sha256();
+    private final RecordHasher hasher = new RecordHasher();
 
     /** The finished build whose trees are in use, and the build in progress. Each is null if there is none. */
     private static final class Partition {
@@ -67,13 +66,13 @@ public final class PartitionTrees implements CommitParticipant {
         if (!isOwned) {
             return;
         }
-        Digest digest = after.digest(key, sha);
+        Digest digest = after.digest(key, hasher);
         if (digest.equals(Digest.NONE)) {
             batch.writes().delete(KeySpace.MERKLE, key.treeKey());
         } else {
             batch.writes().put(KeySpace.MERKLE, key.treeKey(), StoredDigest.encode(digest, after.set()));
         }
-        Digest old = before.digest(key, sha);
+        Digest old = before.digest(key, hasher);
         batch.addFollower(hasFailed -> {
             if (hasFailed) {
                 // The engine may contain the old or the new record.

@@ -36,10 +36,6 @@ final class Fields {
         return bytes.isEmpty() ? VersionSet.EMPTY : VersionSetCodec.decode(ZeroCopyBytes.of(bytes));
     }
 
-    static VersionSet decodeCopyOfSet(ByteString bytes) {
-        return bytes.isEmpty() ? VersionSet.EMPTY : VersionSetCodec.decode(bytes.toByteArray());
-    }
-
     static ByteString wrap(CausalContext context) {
         return context.isEmpty() ? ByteString.EMPTY : wrap(VersionSetCodec.encode(context));
     }

@@ -2,7 +2,6 @@ package io.dynamo.core.codec;
 
 import static io.dynamo.core.codec.Fields.byNumber;
 import static io.dynamo.core.codec.Fields.decodeContext;
-import static io.dynamo.core.codec.Fields.decodeCopyOfSet;
 import static io.dynamo.core.codec.Fields.decodeSet;
 import static io.dynamo.core.codec.Fields.map;
 import static io.dynamo.core.codec.Fields.wrap;
@@ -359,9 +358,8 @@ final class ReplicaCodec {
                 .build();
     }
 
-    /** Copies the bytes of the versions. Otherwise a cached record would keep the whole batch in memory. */
     private static BatchReplicaRequest.Entry decodeEntry(Wire.BatchReplicaRequest.Entry in) {
         return new BatchReplicaRequest.Entry(
-                in.getKey().toByteArray(), decodeCopyOfSet(in.getSet()), decodeContext(in.getTruncated()));
+                in.getKey().toByteArray(), decodeSet(in.getSet()), decodeContext(in.getTruncated()));
     }
 }

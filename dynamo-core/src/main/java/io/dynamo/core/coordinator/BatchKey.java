@@ -18,6 +18,8 @@ final class BatchKey {
     final VersionSet set;
 
     final BatchReplicaRequest.Entry entry;
+    /** The size of the entry in a message. */
+    final long messageBytes;
 
     /** Whether this node has the versions for good. Only the part sets this, before it reports its commit. */
     boolean isStoredHere;
@@ -35,10 +37,8 @@ final class BatchKey {
         this.list = list;
         this.set = set;
         this.entry = entry;
-    }
-
-    long messageBytes() {
-        return (long) ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
+        this.messageBytes =
+                (long) ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
     }
 
     /**

@@ -123,7 +123,7 @@ abstract class BatchPart<R> extends CoordinatedRequest {
     final BatchKey addKey(StoredKey key, PreferenceList list, VersionSet set, BatchReplicaRequest.Entry entry) {
         BatchKey added = new BatchKey(results.size(), key, list, set, entry);
         keys.add(added);
-        messageBytes += added.messageBytes();
+        messageBytes += added.messageBytes;
         return added;
     }
 

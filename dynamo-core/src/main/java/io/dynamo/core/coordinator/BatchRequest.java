@@ -124,7 +124,7 @@ final class BatchRequest extends CoordinatedRequest {
             return;
         }
         Call call = calls.get(primary);
-        if (call == null || call.bytes + key.messageBytes() > MESSAGE_BYTES_MAX) {
+        if (call == null || call.bytes + key.messageBytes > MESSAGE_BYTES_MAX) {
             if (call != null) {
                 call.send();
             }
@@ -132,7 +132,7 @@ final class BatchRequest extends CoordinatedRequest {
             calls.put(primary, call);
         }
         call.keys.add(key);
-        call.bytes += key.messageBytes();
+        call.bytes += key.messageBytes;
     }
 
     private boolean askOneMore() {

@@ -2,12 +2,9 @@ package io.dynamo.core.merkle;
 
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.core.versioning.VersionSetCodec;
-import io.dynamo.spi.internal.Hashes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.security.MessageDigest;
 
 /**
  * A 128-bit hash of the version metadata of one {@linkplain VersionSet record}, or of many records (Dynamo §4.7). The
@@ -37,21 +34,7 @@ public record Digest(long high, long low) {
      * @return {@link #NONE} for an empty set
      */
     public static Digest of(byte[] key, VersionSet set) {
-        return of(key, set, Hashes.sha256());
-    }
-
-    /** Computes the digest with a hash function from {@link Hashes#sha256}, which one thread at a time may reuse. */
-    public static Digest of(byte[] key, VersionSet set, MessageDigest sha) {
-        if (set.isEmpty()) {
-            return NONE;
-        }
-        sha.reset();
-        sha.update(FORMAT);
-        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            sha.update((byte) (key.length >>> shift));
-        }
-        sha.update(key);
-        return ofFirstBytes(sha.digest(VersionSetCodec.encodeCausality(set)));
+        return new RecordHasher().digest(key, set);
     }
 
     /**
@@ -63,10 +46,6 @@ public record Digest(long high, long low) {
         if (bytes.length != BYTES) {
             throw new IllegalArgumentException("a digest has " + BYTES + " bytes, not " + bytes.length);
         }
-        return ofFirstBytes(bytes);
-    }
-
-    private static Digest ofFirstBytes(byte[] bytes) {
         return new Digest((long) LONG.get(bytes, 0), (long) LONG.get(bytes, Long.BYTES));
     }
 

@@ -1,6 +1,7 @@
 package io.dynamo.core.replica;
 
 import io.dynamo.core.merkle.Digest;
+import io.dynamo.core.merkle.RecordHasher;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
@@ -8,8 +9,6 @@ import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.WriteBatch;
-import io.dynamo.spi.internal.Hashes;
-import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,14 +58,14 @@ public final class StoredRecord {
     /** Returns the digest for the Merkle tree. */
     public Digest digest(StoredKey key) {
         Digest known = digest;
-        return known != null ? known : digest(key, Hashes.sha256());
+        return known != null ? known : digest(key, new RecordHasher());
     }
 
-    /** Computes the digest with the caller's hash function. */
-    public Digest digest(StoredKey key, MessageDigest sha) {
+    /** Computes the digest with the caller's hasher. */
+    public Digest digest(StoredKey key, RecordHasher hasher) {
         Digest known = digest;
         if (known == null) {
-            known = Digest.of(key.bytes(), set, sha);
+            known = hasher.digest(key.bytes(), set);
             digest = known;
         }
         return known;

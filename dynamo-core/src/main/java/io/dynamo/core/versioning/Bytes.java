@@ -29,7 +29,7 @@ final class Bytes {
             bytes = new byte[capacity];
         }
 
-        /** Writes into an existing array with enough room, starting at an offset. */
+        /** Writes into an existing array, starting at an offset, and continues in a copy once that is full. */
         Writer(byte[] into, int from) {
             bytes = into;
             size = from;
@@ -94,11 +94,16 @@ final class Bytes {
         }
 
         byte[] toArray() {
+            return toSlice().bytes();
+        }
+
+        /** Returns the bytes written, without copying them. */
+        Slice toSlice() {
             byte[] all = ensureRoom(0);
             if (all == null) {
                 throw new IllegalStateException("a counting writer has no bytes");
             }
-            return size == all.length ? all : Arrays.copyOf(all, size);
+            return new Slice(all, 0, size);
         }
 
         /** Returns the array with room for more bytes; null for a counting writer. */

@@ -134,6 +134,13 @@ public final class CausalContext {
 
     /** Returns this set with one more dot. */
     public CausalContext with(Dot dot) {
+        int at = indexOf(dot.actor());
+        // The usual write is the next one of a known actor.
+        if (at >= 0 && dot.counter() == counters[at] + 1 && detached.length == 0) {
+            long[] advanced = counters.clone();
+            advanced[at]++;
+            return new CausalContext(actors, advanced, detached);
+        }
         return contains(dot) ? this : join(of(List.of(), List.of(dot)));
     }
 

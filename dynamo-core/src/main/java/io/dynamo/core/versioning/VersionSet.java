@@ -34,19 +34,17 @@ public final class VersionSet {
     private final CausalContext context;
     // Sorted by dot; every dot is in the context.
     private final Version[] versions;
-    private final List<Version> versionList;
     // The cached encoding; null until needed. It needs no lock, because racing threads compute the same bytes.
     private @Nullable Slice encoded;
 
     private VersionSet(CausalContext context, Version[] versions) {
         this.context = context;
         this.versions = versions;
-        this.versionList = Arrays.asList(versions);
     }
 
     /** Creates a set from live versions with distinct dots, and adds those dots to the context. */
     public static VersionSet of(CausalContext context, List<Version> versions) {
-        List<Dot> more = new ArrayList<>(0);
+        CausalContext all = context;
         Version[] sorted = versions.toArray(Version[]::new);
         if (sorted.length > 1) {
             Arrays.sort(sorted, (a, b) -> a.dot().compareTo(b.dot()));
@@ -55,11 +53,8 @@ public final class VersionSet {
             if (i > 0 && sorted[i].dot().equals(sorted[i - 1].dot())) {
                 throw new IllegalArgumentException("dot " + sorted[i].dot() + " is in the set twice");
             }
-            if (!context.contains(sorted[i].dot())) {
-                more.add(sorted[i].dot());
-            }
+            all = all.with(sorted[i].dot());
         }
-        CausalContext all = more.isEmpty() ? context : context.join(CausalContext.of(List.of(), more));
         return new VersionSet(all, sorted);
     }
 
@@ -302,7 +297,7 @@ public final class VersionSet {
 
     /** Returns the live versions, including tombstones, sorted by dot. */
     public List<Version> versions() {
-        return versionList;
+        return Arrays.asList(versions);
     }
 
     /** Returns one live version per write. If both a first attempt and its retry are live, it is the retry. */

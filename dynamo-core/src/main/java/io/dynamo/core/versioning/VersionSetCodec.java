@@ -101,9 +101,11 @@ public final class VersionSetCodec {
      *   <li>which values were replaced by tombstones on expiry, but only if the set still has a value. Those may have
      *       been replaced too early, and another replica must then restore them.
      * </ul>
+     *
+     * @param buffer receives the result if it is large enough; it may be overwritten in any case
      */
-    public static byte[] encodeCausality(VersionSet set) {
-        Bytes.Writer out = new Bytes.Writer(8 + 24 * set.context().vectorSize());
+    public static Slice encodeCausality(VersionSet set, byte[] buffer) {
+        Bytes.Writer out = new Bytes.Writer(buffer, 0);
         out.u8(FORMAT_WITHOUT_FLAGS);
         ActorIndex actors = writeContext(out, set.context());
         out.varint(set.versions().size());
@@ -120,7 +122,7 @@ public final class VersionSetCodec {
                 out.varint(i);
             }
         }
-        return out.toArray();
+        return out.toSlice();
     }
 
     /**

@@ -10,8 +10,13 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.versioning.VersionSetCodec;
+import io.dynamo.spi.internal.Hashes;
+import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Digests depend on the causal state of a record only, and their format never changes. */
@@ -46,6 +51,24 @@ class DigestTest {
                         .formatHex(Digest.of(new byte[] {0, 1, 1, 's', 'k'}, set(CausalContext.EMPTY, FIRST, 7))
                                 .bytes()))
                 .isEqualTo("0bf9ddbaae0c37fe1352aba84dd36282");
+    }
+
+    @Test
+    void hasher_thatIsReused_hashesShortAndLongContextsAlike() {
+        RecordHasher hasher = new RecordHasher();
+        byte[] key = {0, 1, 1, 's', 'k'};
+        for (int actors : new int[] {1, 40, 0, 5, 6, 7, 2}) {
+            List<Dot> vector = IntStream.range(0, actors)
+                    .mapToObj(i -> new Dot(new Actor(7, 8, i), 3))
+                    .toList();
+            VersionSet set = set(CausalContext.of(vector, List.of()), FIRST, 7);
+            MessageDigest sha = Hashes.sha256();
+            sha.update(new byte[] {Digest.FORMAT, 0, 0, 0, (byte) key.length});
+            sha.update(key);
+            byte[] hash = sha.digest(
+                    VersionSetCodec.encodeCausality(set, new byte[4096]).bytes());
+            assertThat(hasher.digest(key, set).bytes()).isEqualTo(Arrays.copyOf(hash, Digest.BYTES));
+        }
     }
 
     @Test

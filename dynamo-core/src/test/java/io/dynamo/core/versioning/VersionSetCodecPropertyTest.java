@@ -142,10 +142,11 @@ class VersionSetCodecPropertyTest {
             VersionSet b =
                     random.nextInt(3) == 0 ? a.merge(Generated.set(random)).merge(a) : Generated.set(random);
             boolean same = a.context().equals(b.context()) && dots(a).equals(dots(b));
-            assertThat(Arrays.equals(VersionSetCodec.encodeCausality(a), VersionSetCodec.encodeCausality(b)))
+            assertThat(VersionSetCodec.encodeCausality(a, new byte[0])
+                            .equals(VersionSetCodec.encodeCausality(b, new byte[0])))
                     .isEqualTo(same);
-            assertThat(VersionSetCodec.encodeCausality(a.merge(b)))
-                    .isEqualTo(VersionSetCodec.encodeCausality(b.merge(a)));
+            assertThat(VersionSetCodec.encodeCausality(a.merge(b), new byte[0]))
+                    .isEqualTo(VersionSetCodec.encodeCausality(b.merge(a), new byte[0]));
         });
     }
 

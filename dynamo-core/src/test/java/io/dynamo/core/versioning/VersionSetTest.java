@@ -270,7 +270,8 @@ class VersionSetTest {
         VersionSet second = retriedDelete(timestamp, tombstoneMetadata);
 
         assertThat(first.merge(second)).isEqualTo(second.merge(first));
-        assertThat(VersionSetCodec.encodeCausality(first)).isNotEqualTo(VersionSetCodec.encodeCausality(second));
+        assertThat(VersionSetCodec.encodeCausality(first, new byte[0]))
+                .isNotEqualTo(VersionSetCodec.encodeCausality(second, new byte[0]));
         assertThat(second.merge(first.withoutValues())).isEqualTo(second.merge(first));
     }
 

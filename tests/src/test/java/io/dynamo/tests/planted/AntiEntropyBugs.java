@@ -10,10 +10,10 @@ final class AntiEntropyBugs {
     static final List<PlantedBug> ALL = List.of(
             PlantedBug.named("a digest omits the causal context")
                     .in(
-                            "Digest",
-                            "VersionSetCodec.encodeCausality(set)",
+                            "RecordHasher",
+                            "VersionSetCodec.encodeCausality(set, bytes)",
                             "VersionSetCodec.encodeCausality(VersionSet.of("
-                                    + "io.dynamo.core.versioning.CausalContext.EMPTY, set.versions()))")
+                                    + "io.dynamo.core.versioning.CausalContext.EMPTY, set.versions()), bytes)")
                     .breaks("I4")
                     .inProfile("repair")
                     .failsTest("ExchangeTest", "records_thatDifferOnlyInTheirContexts_becomeEqual"),
