@@ -88,7 +88,7 @@ public final class ContextTokens {
                             + "; the length must be " + (MAC_BYTES + 1) + " to " + Context.MAX_BYTES + " bytes");
         }
         int end = token.length - MAC_BYTES;
-        byte[] expected = Arrays.copyOf(mac(store, key, Arrays.copyOf(token, end)), MAC_BYTES);
+        byte[] expected = Arrays.copyOf(mac(store, key, new Slice(token, 0, end)), MAC_BYTES);
         if (!MessageDigest.isEqual(expected, Arrays.copyOfRange(token, end, token.length))) {
             throw new InvalidContextException("the context token is not valid for " + describeKey(store, key)
                     + ": it was issued for another key or cluster, or before the store was"
@@ -132,23 +132,22 @@ public final class ContextTokens {
         }
         out.varint(seen.highestTimestamp());
         VersionSetCodec.writeContext(out, seen.causal);
-        byte[] body = out.toArray();
-        byte[] token = Arrays.copyOf(body, body.length + MAC_BYTES);
-        byte[] mac = mac(seen.store, seen.key, body);
-        System.arraycopy(mac, 0, token, body.length, MAC_BYTES);
+        byte[] mac = mac(seen.store, seen.key, out.toSlice());
+        byte[] token = out.raw(new Slice(mac, 0, MAC_BYTES)).toArray();
         if (seen.hasDocument) {
             seen.sealingKey = Arrays.copyOfRange(mac, mac.length - SealingContext.KEY_BYTES, mac.length);
         }
         return token;
     }
 
-    private byte[] mac(String store, byte[] key, byte[] body) {
+    private byte[] mac(String store, byte[] key, Slice body) {
         Mac mac = Objects.requireNonNullElseGet(idleMac.getAndSet(null), this::newMac);
         mac.update(store.getBytes(StandardCharsets.UTF_8));
         mac.update((byte) 0);
         mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, key.length));
         mac.update(key);
-        byte[] signature = mac.doFinal(body);
+        mac.update(body.array(), body.from(), body.length());
+        byte[] signature = mac.doFinal();
         idleMac.set(mac);
         return signature;
     }
