@@ -52,6 +52,12 @@ public record RequestOptions(
     /** No options. */
     public static final RequestOptions NONE = new Builder(/* verb= */ null).build();
 
+    /**
+     * The value of {@code pr} or {@code pw} that stands for a majority of the primary replicas. The coordinator resolves
+     * it for each preference list, so it follows N even during a request.
+     */
+    public static final int MAJORITY = 1 << 30;
+
     private static final RequestOptions IGNORING_VALUE = new Builder(Verb.REPLACE).build();
 
     /**
@@ -92,7 +98,13 @@ public record RequestOptions(
         /** Reads a context, and deletes with it. */
         REMOVE("delete", "r pr askAll session w pw durable writeId retryOf trace"),
         /** Reads, changes and writes. */
-        UPDATE("update", "r pr askAll session w pw durable retryOf expiresAfter expiresAt neverExpires");
+        UPDATE("update", "r pr askAll session w pw durable retryOf expiresAfter expiresAt neverExpires"),
+        /** Claims a key. */
+        CLAIM("claim", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
+        /** Reads the owner of a key. */
+        OWNER("owner", "r pr askAll w pw durable"),
+        /** Ends a claim. */
+        RELEASE("release", "r pr askAll w pw durable");
 
         private final String method;
 
@@ -108,7 +120,8 @@ public record RequestOptions(
         private PrimaryNeed primary() {
             return switch (this) {
                 case PUT_ALL, PUT, DELETE, REPLACE, REMOVE -> PrimaryNeed.NONE;
-                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, DELETE_ALL, UPDATE -> PrimaryNeed.BY_DEFAULT;
+                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, DELETE_ALL, UPDATE, CLAIM, OWNER, RELEASE ->
+                    PrimaryNeed.BY_DEFAULT;
             };
         }
 

@@ -78,6 +78,14 @@ public interface ByteStore {
     CompletableFuture<CompleteRead> getComplete(String key, long leftNanos);
 
     /**
+     * Reads a key like {@link #get}, and also returns the time at the coordinator. A client must ask for
+     * {@link RequestOptions#MAJORITY}.
+     *
+     * @param leftNanos the remaining timeout
+     */
+    CompletableFuture<TimedRead> getTimed(String key, RequestOptions options, long leftNanos);
+
+    /**
      * Long-polls until a primary replica of a key has a version that the context does not cover (ADR 0059). A long poll
      * does not count towards any request limit, and cancelling its future releases it. It may miss a change or return
      * early, so read the key after each poll.
@@ -369,6 +377,16 @@ public interface ByteStore {
      *     stamp is either included in the siblings, or will never be applied
      */
     record CompleteRead(Siblings siblings, long beforeMillis) {}
+
+    /**
+     * The result of a read, with what a caller needs to compute and judge an expiry itself. Times are in milliseconds
+     * since the Unix epoch.
+     *
+     * @param earliestMillis the coordinator's time at the end of the read, minus {@code clock.skew-max}
+     * @param latestMillis the same time, plus {@code clock.skew-max}
+     * @param lifetimeMillis the store's setting {@code expires-after}; 0 if it is not set
+     */
+    record TimedRead(Siblings siblings, long earliestMillis, long latestMillis, long lifetimeMillis) {}
 
     /**
      * The result of reading one key of a batch, usually without the values.

@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.RequestOptions;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +33,9 @@ record PreferenceList(Peer[] peers, int n) {
         return Math.min(n, peers.length);
     }
 
-    /** Caps a quorum size, such as R or W, at the number of primaries. */
+    /** Caps a quorum size, such as R or W, at the number of primaries, and resolves {@link RequestOptions#MAJORITY}. */
     int capped(int count) {
-        return Math.min(count, primaryCount());
+        return count == RequestOptions.MAJORITY ? primaryCount() / 2 + 1 : Math.min(count, primaryCount());
     }
 
     boolean contains(Peer peer) {

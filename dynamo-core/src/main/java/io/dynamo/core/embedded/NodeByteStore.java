@@ -196,6 +196,18 @@ final class NodeByteStore implements ByteStore {
                 () -> {});
     }
 
+    @Override
+    public CompletableFuture<TimedRead> getTimed(String key, RequestOptions options, long leftNanos) {
+        CompletableFuture<Siblings> get = get(key, options, leftNanos);
+        return Failures.cancelling(
+                get,
+                get.thenApply(read -> new TimedRead(
+                        read,
+                        services.clock().earliestMillis() - skewMillis(),
+                        services.clock().latestMillis() + skewMillis(),
+                        defaultExpiry.afterMillis())));
+    }
+
     /** Converts the result of a read. {@code generation} is the store's generation when the read began. */
     private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
         VersionSet visible = mode() == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();

@@ -50,11 +50,18 @@ final class RequestOptionResolver {
         boolean isByCall = storeDefaults.pr() == RequestDefaults.PR_BY_CALL;
         int prDefault = !isByCall ? storeDefaults.pr() : options.primary() == PrimaryNeed.NONE ? 0 : 1;
         int prMin = options.primary() == PrimaryNeed.ALWAYS ? 1 : 0;
-        int pr = Math.max(prMin, replicaCount("pr", 0, options.pr(), prDefault, quorum.n(), members));
+        int pr = Math.max(prMin, primaryCount("pr", options.pr(), prDefault, quorum.n(), members));
         boolean isPrDefault = isByCall && options.pr() == null && options.primary() == PrimaryNeed.BY_DEFAULT;
         boolean askAll = options.askAll() || storeDefaults.askAll();
         return new ReadPlan(
-                Math.max(r, pr), pr, askAll, timeoutNanos, options.trace(), session, isForClient, isPrDefault);
+                including(r, pr, quorum.n(), members),
+                pr,
+                askAll,
+                timeoutNanos,
+                options.trace(),
+                session,
+                isForClient,
+                isPrDefault);
     }
 
     WritePlan write(RequestOptions options, long timeoutNanos) {
@@ -72,7 +79,7 @@ final class RequestOptionResolver {
         int n = Math.max(now.n(), next.n());
         int members = routing.preferenceList(0).length; // every preference list contains all members
         int w = replicaCount("w", 1, options.w(), Math.max(now.w(), next.w()), n, members);
-        int pw = replicaCount("pw", 0, options.pw(), storeDefaults.pw(), n, members);
+        int pw = primaryCount("pw", options.pw(), storeDefaults.pw(), n, members);
         Integer synced = options.durable();
         int durable = replicaCount("durable", 0, synced, storeDefaults.durable(), n, members);
         if (synced != null && durable > 0 && node.services().engine().isInMemory()) {
@@ -80,9 +87,21 @@ final class RequestOptionResolver {
                     "option durable = " + durable + " for store " + store
                             + " cannot be met: this node keeps its data in memory; allowed: 0, or a storage.engine with a disk");
         }
-        int acks = Math.max(w, pw);
+        int acks = including(w, pw, now.n(), members);
         boolean awaitsAll = isRemoval && Math.min(now.r(), next.r()) + acks <= n;
         return new WritePlan(acks, pw, durable, awaitsAll, timeoutNanos, options.trace(), isForClient);
+    }
+
+    /** Returns PR or PW. A majority is left to the coordinator, because N may change before the request ends. */
+    private int primaryCount(String name, @Nullable Integer requested, int configured, int n, int members) {
+        return requested != null && requested == RequestOptions.MAJORITY
+                ? RequestOptions.MAJORITY
+                : replicaCount(name, 0, requested, configured, n, members);
+    }
+
+    /** Raises R or W to the number of primaries that it must include. */
+    private static int including(int replicas, int primaries, int n, int members) {
+        return Math.max(replicas, primaries == RequestOptions.MAJORITY ? Math.min(n, members) / 2 + 1 : primaries);
     }
 
     /**

@@ -57,6 +57,11 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
+    public CompletableFuture<TimedRead> getTimed(String key, RequestOptions options, long leftNanos) {
+        return read(Verb.GET, key, options, () -> bytes.getTimed(key, options, leftNanos));
+    }
+
+    @Override
     public CompletableFuture<Context> awaitChange(String key, Context seen, long nanos) {
         CompletableFuture<Context> longPoll = bytes.awaitChange(key, seen, nanos);
         return Failures.cancelling(longPoll, longPoll.whenCompleteAsync((newer, failure) -> {}, answers));

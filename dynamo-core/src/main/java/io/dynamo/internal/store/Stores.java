@@ -1,5 +1,7 @@
 package io.dynamo.internal.store;
 
+import io.dynamo.api.Claims;
+import io.dynamo.api.ClaimsProvider;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.Reconciler;
@@ -9,6 +11,7 @@ import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.claim.StoreClaims;
 import io.dynamo.internal.observe.CallObserver;
 import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.operation.Environment;
@@ -46,8 +49,13 @@ public final class Stores {
     private volatile @Nullable ClusterAdmin admin;
 
     /** Implemented by the {@code admin()} of nodes and clients, which keeps it out of their public types. */
-    public interface Owner {
+    public interface Owner extends ClaimsProvider {
         Stores openedStores();
+
+        @Override
+        default Claims openClaims(String store) {
+            return openedStores().claims(store);
+        }
     }
 
     /** Returns the stores of a node or client, or of a wrapper that delegates to one. */
@@ -108,6 +116,11 @@ public final class Stores {
                     + " is open with another codec or reconciler; keep them in constants and pass the same objects");
         }
         return (Store<V>) typed;
+    }
+
+    /** See {@link Claims#open}. */
+    public Claims claims(String name) {
+        return new StoreClaims(TypedStore.of(open(name, StoreClaims.CODEC, Reconciler.siblings())).store, calls(name));
     }
 
     /** Returns whether values are neither decoded nor merged, as by backups and the command line. */

@@ -84,6 +84,14 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                                 .setCompleteBeforeMillis(read.beforeMillis())
                                 .build());
             }
+            if (request.getOptions().getPr() == RequestOptions.MAJORITY) { // the read of a claim
+                return store.getTimed(request.getKey(), options, leftNanos)
+                        .thenApply(read -> ApiMapper.siblings(read.siblings(), node.ringDigest()).toBuilder()
+                                .setEarliestMillis(read.earliestMillis())
+                                .setLatestMillis(read.latestMillis())
+                                .setLifetimeMillis(read.lifetimeMillis())
+                                .build());
+            }
             // Versions that a long poll or a scan has reported to the client. The read must include them.
             Context announced = Context.ofBytes(request.getAnnounced().toByteArray());
             var found = announced.isNone()

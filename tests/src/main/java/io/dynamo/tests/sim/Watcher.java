@@ -189,6 +189,11 @@ public final class Watcher<V> {
         }
 
         @Override
+        public CompletableFuture<TimedRead> getTimed(String key, RequestOptions options, long leftNanos) {
+            return call(leftNanos, node -> node.getTimed(key, options, leftNanos));
+        }
+
+        @Override
         public CompletableFuture<CompleteRead> getComplete(String key, long leftNanos) {
             return call(leftNanos, node -> node.getComplete(key, leftNanos));
         }

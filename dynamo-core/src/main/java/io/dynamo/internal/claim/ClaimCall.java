@@ -1,0 +1,244 @@
+package io.dynamo.internal.claim;
+
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Expiry;
+import io.dynamo.api.LimitExceededException;
+import io.dynamo.api.Outcome;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.UnavailableException;
+import io.dynamo.api.ValueException;
+import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.Step;
+import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.spi.internal.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Sibling;
+import io.dynamo.spi.internal.ByteStore.Siblings;
+import io.dynamo.spi.internal.ByteStore.TimedRead;
+import io.dynamo.spi.internal.ByteStore.Write;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one call of {@link io.dynamo.api.Claims}, and returns the owner of the key after it (ADR 0077).
+ *
+ * <p>The call reads the key. If the state is {@linkplain ClaimState#isSettled settled} and needs no change, that is the
+ * result. Otherwise the call runs a ballot: it writes a promise, reads, writes a proposal, reads, and marks the proposal
+ * as chosen. The ballot is lost if either read finds a higher one. A call leaves the ballot of another call alone while
+ * that makes progress. Used by one thread at a time.
+ */
+final class ClaimCall {
+    /** How long another ballot may stand still before this call takes over, unless requests are slow. */
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A step of another ballot may take this many times as long as this call's slowest step. */
+    private static final int PATIENCE_STEPS = 4;
+    /** The patience is at most the timeout divided by this, which leaves time for a ballot. */
+    private static final int PATIENCE_DIVISOR = 4;
+
+    /** A pause is at most the timeout divided by this. */
+    private static final int PAUSE_DIVISOR = 16;
+
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    /** A record outlives its last ballot by at least this, so that it does not expire during a call. */
+    private static final long KEEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    /** Nodes refuse a later expiry, so such a record never expires. */
+    private static final long EXPIRY_MILLIS_MAX =
+            Instant.parse("9999-01-01T00:00:00Z").toEpochMilli();
+
+    /** The change that a call makes. */
+    interface Change {
+        /** Returns the claim that is to follow the current one, which is {@link Claim#FREE} if it has expired. */
+        Claim apply(Claim current);
+    }
+
+    private final StoreHandle<ClaimState> store;
+    private final Operation<Optional<String>> operation;
+    private final Function<TimedRead, Change> changeAt;
+    // Fixed at the first read, so that all ballots of the call ask for the same expiry.
+    private @Nullable Change change;
+    // The ballot of this call; null unless all of its writes so far have succeeded.
+    private @Nullable Ballot ballot;
+    private boolean mayHaveChanged;
+
+    private ClaimState lastState = ClaimState.INITIAL;
+    private long lastProgressNanos;
+    private long stepStartNanos;
+    private long slowestStepNanos;
+    private long pauseNanos = PAUSE_NANOS_MIN;
+
+    /** {@code changeAt} derives the change from the time of the first read. */
+    ClaimCall(
+            StoreHandle<ClaimState> store,
+            Operation<Optional<String>> operation,
+            Function<TimedRead, Change> changeAt) {
+        this.store = store;
+        this.operation = operation;
+        this.changeAt = changeAt;
+    }
+
+    Optional<String> block() {
+        try {
+            return operation.call(this::read);
+        } catch (DynamoException e) {
+            throw explained(e);
+        }
+    }
+
+    CompletionStage<Optional<String>> start() {
+        return operation
+                .start(this::read, store.environment().runtime.callbacks())
+                .exceptionallyCompose(thrown -> {
+                    Throwable failure = Failures.unwrap(thrown);
+                    return CompletableFuture.failedFuture(
+                            failure instanceof DynamoException known ? explained(known) : failure);
+                });
+    }
+
+    private Step<Optional<String>> read() {
+        if (operation.leftNanos() <= 0) {
+            throw new UnavailableException(operation + ": not finished within the timeout");
+        }
+        stepStartNanos = nanoTime();
+        return Step.await(store.bytes().getTimed(operation.key, operation.options, operation.leftNanos()), this::next);
+    }
+
+    private Step<Optional<String>> next(TimedRead read) {
+        endStep();
+        ClaimState state = decode(read.siblings());
+        if (change == null) {
+            change = changeAt.apply(read);
+        }
+        Claim current = state.claim().isHeldAt(read.earliestMillis()) ? state.claim() : Claim.FREE;
+        Claim wanted = change.apply(current);
+        if (state.promised().equals(ballot)) {
+            if (state.accepted().equals(ballot)) {
+                // The proposal has taken effect. The mark only saves later calls a ballot, so its write may fail.
+                return write(state.chosen(), read, () -> result(state.claim()), _ -> result(state.claim()));
+            }
+            mayHaveChanged |= !wanted.equals(current);
+            return write(state.propose(wanted), read, this::read, this::afterFailedWrite);
+        }
+        ballot = null;
+        // An expiry is a change like any other. Otherwise a node with a slower clock would bring the claim back.
+        if (state.isSettled() && wanted.equals(state.claim())) {
+            return result(wanted);
+        }
+        return state.isSettled() || isStalled(state) ? promise(state, read, change) : pause();
+    }
+
+    private ClaimState decode(Siblings read) {
+        List<byte[]> values = read.values().stream().map(Sibling::value).toList();
+        try {
+            return values.stream().map(ClaimState.CODEC::decode).reduce(ClaimState.INITIAL, ClaimState::merge);
+        } catch (IllegalArgumentException e) {
+            throw new ValueException(operation + ": " + e.getMessage(), e, read.context(), values);
+        }
+    }
+
+    private static Step<Optional<String>> result(Claim claim) {
+        return new Step.Done<>(claim.equals(Claim.FREE) ? Optional.empty() : Optional.of(claim.owner()));
+    }
+
+    private Step<Optional<String>> promise(ClaimState state, TimedRead read, Change change) {
+        long round = Math.max(state.promised().round() + 1, read.latestMillis());
+        ballot = new Ballot(round, store.environment().newWriteId().random());
+        // When the record expires on any clock, the proposal must have expired on all, and new rounds must be higher.
+        long endMillis = Math.max(round, change.apply(Claim.FREE).endMillis());
+        long marginMillis = 2 * (read.latestMillis() - read.earliestMillis()) + KEEP_MILLIS;
+        long keepMillis = endMillis == Claim.NEVER ? Claim.NEVER : endMillis + marginMillis;
+        return write(state.promise(ballot, keepMillis), read, this::read, this::afterFailedWrite);
+    }
+
+    private Step<Optional<String>> write(
+            ClaimState state,
+            TimedRead replaced,
+            Supplier<Step<Optional<String>>> then,
+            Function<DynamoException, Step<Optional<String>>> otherwise) {
+        Write write = new Write(
+                ClaimState.CODEC.encode(state),
+                replaced.siblings().context(),
+                state.keepUntilMillis() > EXPIRY_MILLIS_MAX ? Expiry.NEVER : new Expiry(0, state.keepUntilMillis()),
+                store.environment().newWriteId(),
+                Attempt.ANONYMOUS,
+                Operation.UNSTAMPED,
+                /* tombstoneMetadata= */ null);
+        stepStartNanos = nanoTime();
+        return operation.send(
+                write,
+                operation.leftNanos(),
+                _ -> {
+                    endStep();
+                    return then.get();
+                },
+                otherwise);
+    }
+
+    /** Concurrent promises may fill the key with siblings. The next write that has read them replaces them. */
+    private Step<Optional<String>> afterFailedWrite(DynamoException failure) {
+        ballot = null;
+        if (!(failure instanceof LimitExceededException)
+                || operation.leftNanos() < operation.timeoutNanos / PATIENCE_DIVISOR) {
+            throw failure;
+        }
+        return pause();
+    }
+
+    /** Returns whether the ballot of another call has not advanced for so long that its caller is probably gone. */
+    private boolean isStalled(ClaimState state) {
+        if (!state.equals(lastState)) {
+            lastState = state;
+            lastProgressNanos = nanoTime();
+        }
+        long patienceNanos = Math.max(PATIENCE_NANOS, PATIENCE_STEPS * slowestStepNanos);
+        return nanoTime() - lastProgressNanos >= Math.min(patienceNanos, operation.timeoutNanos / PATIENCE_DIVISOR);
+    }
+
+    /** Reads again after a pause. Pauses grow, and are random, so that waiting calls rarely take over together. */
+    private Step<Optional<String>> pause() {
+        long random = store.environment().newWriteId().random();
+        long nanos = Math.min(pauseNanos + Math.floorMod(random, pauseNanos), operation.timeoutNanos / PAUSE_DIVISOR);
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+        return Step.await(store.environment().runtime.delay(Math.min(nanos, operation.leftNanos())), _ -> read());
+    }
+
+    private void endStep() {
+        slowestStepNanos = Math.max(slowestStepNanos, nanoTime() - stepStartNanos);
+    }
+
+    private long nanoTime() {
+        return store.environment().runtime.nanoTime();
+    }
+
+    /** Replaces the outcome and the write id of the last request, which say nothing about the call as a whole. */
+    private DynamoException explained(DynamoException failure) {
+        Outcome outcome = mayHaveChanged ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+        if (failure.outcome() == outcome && failure.writeId().isEmpty()) {
+            return failure;
+        }
+        String prefix = operation + (mayHaveChanged ? " may still take effect, so repeat it: " : " had no effect: ");
+        if (failure instanceof QuorumException quorum) {
+            return new QuorumException(
+                    prefix + quorum.operation(),
+                    outcome,
+                    quorum.required(),
+                    quorum.acknowledged(),
+                    quorum.replicas(),
+                    /* writeId= */ null);
+        }
+        // The operation wraps a refusal that follows one of its writes.
+        if (!mayHaveChanged
+                && failure.getCause() instanceof DynamoException cause
+                && cause.writeId().isEmpty()) {
+            return cause;
+        }
+        return new UnavailableException(prefix + failure.messageWithoutAdvice(), outcome, /* writeId= */ null, failure);
+    }
+}
