@@ -32,6 +32,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         ListBugs.ALL,
                         BatchBugs.ALL,
                         BackupBugs.ALL,
+                        ClaimBugs.ALL,
                         WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();

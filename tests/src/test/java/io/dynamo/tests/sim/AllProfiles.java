@@ -11,7 +11,14 @@ import java.util.stream.Stream;
 /** Runs the profiles of {@link Simulation}, and those that have steps and checks of their own. */
 public final class AllProfiles {
     private static final Map<String, LongFunction<Simulation.Report>> OWN = new TreeMap<>(Map.of(
-            Operators.PROFILE, Operators::run, Documents.PROFILE, Documents::run, Regions.PROFILE, Regions::run));
+            Operators.PROFILE,
+            Operators::run,
+            Documents.PROFILE,
+            Documents::run,
+            Regions.PROFILE,
+            Regions::run,
+            ClaimRuns.PROFILE,
+            ClaimRuns::run));
 
     private AllProfiles() {}
 

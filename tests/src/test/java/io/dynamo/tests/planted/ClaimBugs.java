@@ -1,0 +1,29 @@
+package io.dynamo.tests.planted;
+
+import java.util.List;
+
+/** Lists the planted bugs in claims. */
+final class ClaimBugs {
+    private ClaimBugs() {}
+
+    private static PlantedBug named(String name) {
+        return PlantedBug.named(name).inProfile("claims").breaks("OWNERS", "PHANTOM");
+    }
+
+    static final List<PlantedBug> ALL = List.of(
+            named("a claim takes one primary replica for a majority")
+                    .in("PreferenceList", "primaryCount() / 2 + 1", "1")
+                    .in("RequestOptionResolver", "Math.min(n, members) / 2 + 1", "1"),
+            named("a claim succeeds without reading after its proposal")
+                    .in(
+                            "ClaimCall",
+                            "write(state.propose(wanted), read, this::read,",
+                            "write(state.propose(wanted).chosen(), read, () -> result(wanted),"),
+            named("a claim or release ignores an unfinished ballot")
+                    .in("ClaimCall", "state.isSettled() && wanted.equals(", "wanted.equals(")
+                    .failsTest("ClaimsSimTest", "failedClaim_reportsItsOutcome_andStaysReleased"),
+            named("a claim expires without a margin for wrong clocks")
+                    .in("NodeByteStore", "earliestMillis() - skewMillis()", "earliestMillis()")
+                    .in("NodeByteStore", "latestMillis() + skewMillis()", "latestMillis()")
+                    .failsTest("ClaimsSimTest", "expiringClaim_lastsItsLifetimeOnEveryClock_andThenLeavesNothing"));
+}
