@@ -76,12 +76,34 @@ class DeployScriptsTest {
                 """);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {".", "bin"})
+    void launcher_besideTheJarOrInBin_findsItThroughALink(String place) throws IOException {
+        inCheckout("""
+                mkdir -p 'a home/bin'; touch 'a home/dynamo.jar'; cp "$launcher" 'a home/%1$s'
+                ln -s 'a home/%1$s/dynamo' link
+                ./link serve; grep -F -e "-jar $(pwd -P)/a home/dynamo.jar serve" started; grep -v MaxRAM started
+                touch 'a home/container.conf'
+                ./link get s k; grep MaxRAMPercentage=50 started; grep -v DumpLoaded started
+                """.formatted(place));
+    }
+
+    @Test
+    void launcher_withoutAJar_saysWhereItHasLooked() throws IOException {
+        inCheckout("""
+                rm target/dynamo.jar
+                ./dynamo serve 2> error || code=$?
+                [ "$code" = 1 ]; [ ! -e started ]; grep 'dynamo.jar is not in .*/deploy' error
+                """);
+    }
+
     private String launch(String variable, String arguments) throws IOException {
         Files.writeString(
                 directory.resolve("java"), "#!/bin/sh\necho $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $* > started");
         new Shell(directory)
-                .run("chmod +x java; PATH=.:$PATH " + variable + "='" + OPTIONS + "' sh '"
-                        + Path.of("deploy", "dynamo").toAbsolutePath() + "' " + arguments);
+                .run("cp '" + Path.of("deploy", "dynamo").toAbsolutePath()
+                        + "' .; touch dynamo.jar; chmod +x java; PATH=.:$PATH " + variable + "='" + OPTIONS
+                        + "' sh dynamo " + arguments);
         return Files.readString(directory.resolve("started"));
     }
 
