@@ -8,8 +8,11 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.store.DocumentStores;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Json;
+import io.dynamo.proto.ClusterStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +20,13 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** Opens a store as bytes, for the commands that read and write its keys. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -30,6 +37,13 @@ abstract class DataCommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "STORE", description = "The name of the store.")
     String name;
+
+    @Spec
+    private CommandSpec spec;
+
+    final ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
 
     abstract void run(DynamoClient client, Store<byte[]> store) throws IOException;
 
@@ -70,6 +84,25 @@ abstract class DataCommand implements Callable<Integer> {
             throw new NoSuchElementException(name + "/" + key + " not found");
         }
         return read;
+    }
+
+    static ClusterStatus status(DynamoClient client) {
+        try {
+            return client.admin().status().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Returns whether a store is for Java records, judging by the value of the key if it has one. */
+    final boolean holdsRecords(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
+        return read.siblings().isEmpty()
+                ? DocumentStores.holdsDocuments(store, () -> MembershipMapper.isDocumentStore(status(client), name))
+                : isRecord(read);
+    }
+
+    static boolean isRecord(ReadResult<byte[]> read) {
+        return read.siblings().stream().allMatch(DocumentStores::isDocument);
     }
 
     /** Returns the merged siblings as JSON; empty unless each is a {@link Document}, the CRDT of a Java record. */

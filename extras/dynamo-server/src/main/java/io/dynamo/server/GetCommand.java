@@ -17,7 +17,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "get",
         description = "Shows a value: a record as JSON, other bytes as they are.",
-        footer = {"%nExamples:", "  dynamo get players alice", "  dynamo get --raw photos alice > alice.jpg"})
+        footer = {
+            "%nExamples:",
+            "  dynamo get players alice",
+            "  dynamo get --raw photos alice > alice.jpg",
+            "  dynamo get --json players alice | jq .expiry"
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class GetCommand extends DataCommand {
 
@@ -36,9 +41,23 @@ final class GetCommand extends DataCommand {
     @Option(names = "--expiry", description = "Prints when the key expires, or 'never', instead of its value.")
     private boolean showsExpiry;
 
+    @Option(names = "--json", description = "Prints one JSON object with the key, all its values and its expiry.")
+    private boolean isJson;
+
+    @Override
+    void checkArguments() {
+        if (isJson && (isRaw || sibling != null || showsExpiry)) {
+            throw usageError("--json cannot be combined with --raw, --sibling or --expiry");
+        }
+    }
+
     @Override
     void run(DynamoClient client, Store<byte[]> store) throws IOException {
         ReadResult<byte[]> read = getExisting(store, key);
+        if (isJson) {
+            dynamo.output.write((JsonLines.of(key, read) + "\n").getBytes(StandardCharsets.UTF_8));
+            return;
+        }
         Optional<String> recordJson = isRaw || sibling != null ? Optional.empty() : recordAsJson(read);
         if (showsExpiry) {
             dynamo.out().println(read.expiresAt().map(Instant::toString).orElse("never"));

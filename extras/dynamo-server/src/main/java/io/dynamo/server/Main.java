@@ -38,6 +38,8 @@ public final class Main {
             ServeCommand.class,
             DashboardCommand.class,
             PutCommand.class,
+            PatchCommand.class,
+            IncrementCommand.class,
             GetCommand.class,
             WatchCommand.class,
             DeleteCommand.class,

@@ -7,8 +7,6 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.MembershipMapper;
-import io.dynamo.internal.store.DocumentStores;
-import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.ConfigUnits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,14 +14,10 @@ import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Writes one value. It refuses a store that holds Java records, whose readers could not decode plain bytes. */
 @Command(
@@ -41,9 +35,6 @@ final class PutCommand extends DataCommand {
 
     // The default of limits.value. Shorter input is read without asking the cluster for its limit.
     private static final int SHORT_INPUT_BYTES = 1 << 20;
-
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
@@ -71,8 +62,7 @@ final class PutCommand extends DataCommand {
         } else if (lifetime != null) {
             expiry = io.dynamo.api.Option.expiresAfter(lifetime);
         } else {
-            throw new ParameterException(
-                    spec.commandLine(), "--expires-after " + text + "; allowed: off, or a time such as 90s, 30m or 7d");
+            throw usageError("--expires-after " + text + "; allowed: off, or a time such as 90s, 30m or 7d");
         }
     }
 
@@ -87,12 +77,22 @@ final class PutCommand extends DataCommand {
         // A fallback node may not know the key, and so not its expiry.
         ReadResult<byte[]> read =
                 store.get(key, expiry == null ? RequestOptions.needingPrimary() : RequestOptions.ignoringValue());
-        if (!isRaw && holdsRecords(client, store, read)) {
+        if (!isRaw && refusesPlainValue(client, store, read)) {
             throw new IllegalArgumentException(
                     "store " + name + " holds records, and their readers would fail on this value:"
-                            + " change them through Records in Java. --raw writes it anyway");
+                            + " change them with patch or increment. --raw writes it anyway");
         }
         store.put(key, bytes, read.context(), expiry == null ? RequestOptions.keepingExpiry() : expiry);
+    }
+
+    private boolean refusesPlainValue(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
+        try {
+            return holdsRecords(client, store, read);
+        } catch (QuorumException e) {
+            dynamo.err()
+                    .println("cannot check whether store " + name + " holds records; --raw writes without the check");
+            throw e;
+        }
     }
 
     /** Reads standard input, but stops as soon as it exceeds {@code limits.value}. */
@@ -108,27 +108,5 @@ final class PutCommand extends DataCommand {
                     + limit + " bytes. Nothing was written");
         }
         return bytes;
-    }
-
-    private static ClusterStatus status(DynamoClient client) {
-        try {
-            return client.admin().status().toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
-    }
-
-    /** Returns whether a store is for Java records, judging by the value of the key if it has one. */
-    private boolean holdsRecords(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
-        if (!read.siblings().isEmpty()) {
-            return recordAsJson(read).isPresent();
-        }
-        try {
-            return DocumentStores.holdsDocuments(store, () -> MembershipMapper.isDocumentStore(status(client), name));
-        } catch (QuorumException e) {
-            dynamo.err()
-                    .println("cannot check whether store " + name + " holds records; --raw writes without the check");
-            throw e;
-        }
     }
 }

@@ -18,7 +18,12 @@ import picocli.CommandLine.Parameters;
             "Lists keys and values, with a tab between them.",
             "Prints records as JSON, one line per sibling, and non-text bytes as \\xNN."
         },
-        footer = {"%nExamples:", "  dynamo scan orders '{alice}'", "  dynamo scan --keys players | wc -l"})
+        footer = {
+            "%nExamples:",
+            "  dynamo scan orders '{alice}'",
+            "  dynamo scan --keys players | wc -l",
+            "  dynamo scan --json players | jq -r '.values[].record.name'"
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class ScanCommand extends DataCommand {
 
@@ -32,10 +37,20 @@ final class ScanCommand extends DataCommand {
     @Option(names = "--keys", description = "Lists only the keys.")
     private boolean isKeysOnly;
 
+    @Option(names = "--json", description = "Prints one JSON object per key, with its values and its expiry.")
+    private boolean isJson;
+
+    @Override
+    void checkArguments() {
+        if (isJson && isKeysOnly) {
+            throw usageError("--json cannot be combined with --keys");
+        }
+    }
+
     @Override
     void run(DynamoClient client, Store<byte[]> store) throws IOException {
         try (Stream<String> lines =
-                isKeysOnly ? keys(store).map(Escapes::key) : store.scan(prefix).flatMap(ScanCommand::rows)) {
+                isKeysOnly ? keys(store).map(Escapes::key) : store.scan(prefix).flatMap(this::rows)) {
             for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
                 dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
             }
@@ -46,7 +61,10 @@ final class ScanCommand extends DataCommand {
         return prefix.isEmpty() ? store.keys() : store.scan(prefix).map(Entry::key);
     }
 
-    private static Stream<String> rows(Entry<byte[]> entry) {
+    private Stream<String> rows(Entry<byte[]> entry) {
+        if (isJson) {
+            return Stream.of(JsonLines.of(entry.key(), entry.read()));
+        }
         return displayLines(entry.read()).stream().map(value -> Escapes.key(entry.key()) + "\t" + value);
     }
 }

@@ -1,0 +1,219 @@
+package io.dynamo.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoNode;
+import io.dynamo.api.Option;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
+import io.dynamo.api.document.Document;
+import io.dynamo.json.Counters;
+import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
+import io.dynamo.server.CommandLineCluster.Run;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs patch, increment and the option --json against three nodes on gRPC. Each test has stores of its own. */
+@Timeout(120)
+@Tag("deep")
+class FixCommandsIT {
+    record Player(String name, @Sum long coins, Set<String> tags, List<String> log) {}
+
+    private static final Player INITIAL = new Player("", 0, Set.of(), List.of());
+    private static final Option IN_AN_HOUR = Option.expiresAfter(Duration.ofHours(1));
+
+    private static CommandLineCluster cluster;
+    private static DynamoNode node;
+
+    @BeforeAll
+    static void open() {
+        cluster = CommandLineCluster.open(3, DynamoConfig.empty());
+        node = cluster.nodes().node("a");
+    }
+
+    @AfterAll
+    static void close() {
+        cluster.close();
+    }
+
+    @Test
+    void patch_mergesWithAnUpdateThatHasNotSeenIt_andKeepsTheExpiry() {
+        Records<Player> players = Records.open(node, "players", INITIAL);
+        players.update("k", _ -> new Player("Alcie", 100, Set.of("new"), List.of("one", "two")), IN_AN_HOUR);
+        String expiry = cluster.run("get --expiry players k").out();
+        Store<byte[]> raw = node.store("players", Codec.bytes(), Reconciler.siblings());
+        var before = raw.get("k");
+
+        // Put the application's update aside, so that the patch starts from the same state.
+        players.update("k", old -> new Player(old.name(), 105, Set.of("new", "vip"), List.of("one", "two", "six")));
+        var updated = raw.get("k");
+        Option sameExpiry = Option.expiresAt(before.expiresAt().orElseThrow());
+        raw.put("k", before.siblings().getFirst(), updated.context(), sameExpiry);
+        assertThat(cluster.run(
+                        "patch players k {\"name\":\"Alice\",\"coins\":70,\"tags\":[\"old\"],\"log\":[\"two\"]}"))
+                .isEqualTo(done("{\"coins\":70,\"log\":[\"two\"],\"name\":\"Alice\",\"tags\":[\"old\"]}\n"));
+        assertThat(cluster.run("get --expiry players k")).isEqualTo(done(expiry));
+        raw.put("k", updated.siblings().getFirst(), before.context(), sameExpiry);
+
+        assertThat(raw.get("k").siblings()).hasSize(2);
+        assertThat(players.get("k")).contains(new Player("Alice", 75, Set.of("old", "vip"), List.of("two", "six")));
+        assertThat(cluster.run("get --json players k").out()).containsOnlyOnce("\"record\"");
+    }
+
+    @Test
+    void patch_refusesWhatItCannotChange() {
+        Records<Player> players = Records.open(node, "refusing", INITIAL);
+        players.put("k", new Player("Alice", 1, Set.of(), List.of()));
+        players.put("gone", INITIAL);
+        players.delete("gone");
+
+        assertFailed("patch refusing k {\"name\":1}", 1, "/name is a string");
+        assertFailed("patch refusing k {\"tags\":[\"vip\"]}", 1, "add --force");
+        assertFailed("patch refusing other {}", 3, "refusing/other not found");
+        assertFailed("patch refusing gone {}", 3, "refusing/gone not found");
+        assertFailed("patch mistyped k {}", 3, "store mistyped does not exist");
+        assertThat(withInput("patch refusing k -", " ".repeat(2 << 20)).err()).contains("allowed: 1048576 bytes");
+
+        assertThat(withInput("patch --force refusing k -", "{\"tags\": [\"vip\"]}\n")
+                        .exitCode())
+                .isZero();
+        assertThat(players.get("k")).contains(new Player("Alice", 1, Set.of("vip"), List.of()));
+    }
+
+    @Test
+    void increment_addsAndSubtracts_andKeepsTheExpiry() {
+        Counters likes = Counters.open(node, "likes");
+        assertThat(cluster.run("increment likes first 2")).isEqualTo(done("2\n"));
+        likes.add("k", 10, IN_AN_HOUR);
+        String expiry = cluster.run("get --expiry likes k").out();
+
+        assertThat(cluster.run("increment likes k -25")).isEqualTo(done("-15\n"));
+        assertFailed("increment likes k " + Long.MAX_VALUE, 1, "would leave its range");
+        assertFailed("increment likes k " + Long.MIN_VALUE, 1, "would leave its range");
+        assertFailed("increment likes k 1.5", 2, "'1.5'");
+
+        assertThat(likes.get("k")).isEqualTo(-15);
+        assertThat(cluster.run("get --expiry likes k")).isEqualTo(done(expiry));
+    }
+
+    @Test
+    void increment_whileANodeIsKilled_countsEachAmountAtMostOnce() {
+        try (CommandLineCluster own = CommandLineCluster.open(3, DynamoConfig.empty())) {
+            Counters hits = Counters.open(own.nodes().node("a"), "hits");
+            hits.add("k", 1);
+            // Each run adds to a digit of its own.
+            List<CompletableFuture<Run>> runs = IntStream.rangeClosed(1, 8)
+                    .mapToObj(digit -> CompletableFuture.supplyAsync(
+                            () -> own.run("increment hits k 1" + "0".repeat(digit)), Thread::startVirtualThread))
+                    .toList();
+            CompletableFuture.anyOf(runs.toArray(CompletableFuture[]::new)).join();
+            own.nodes().kill("b");
+            List<Integer> exitCodes =
+                    runs.stream().map(run -> run.join().exitCode()).toList();
+
+            long total = hits.get("k");
+            assertThat(exitCodes).contains(0);
+            for (int exitCode : exitCodes) {
+                total /= 10;
+                assertThat(total % 10).isBetween(exitCode == 0 ? 1L : 0L, exitCode == 0 || exitCode == 5 ? 1L : 0L);
+            }
+        }
+    }
+
+    @Test
+    void otherValues_areNeitherIncrementedNorPatched_andTheirStoreStaysPlain() {
+        record Label(String count) {}
+        Records.open(node, "others", INITIAL).put("k", new Player("Alice", 1, Set.of(), List.of()));
+        Records.open(node, "labels", new Label("")).put("k", new Label("many"));
+        cluster.run("put notes k {\"count\":1}");
+
+        assertFailed("increment others k 1", 1, "not counters");
+        assertFailed("increment others new 1", 1, "not counters");
+        assertFailed("increment labels k 1", 1, "labels/k is not a counter");
+        assertFailed("increment notes k 1", 1, "holds plain values");
+        assertFailed("increment notes new 1", 1, "holds plain values");
+        assertFailed("patch notes k {\"count\":2}", 1, "notes/k is a plain value");
+        assertFailed("increment mistyped k 1", 3, "store mistyped does not exist");
+        cluster.run("delete notes k");
+        assertFailed("increment notes k 1", 1, "holds plain values");
+        assertThat(cluster.run("put notes k tea")).isEqualTo(done(""));
+        assertThat(node.store("others", Document.CODEC, Document.RECONCILER).keys())
+                .containsExactly("k");
+    }
+
+    @Test
+    void json_hasTheKeyAllSiblingsAndTheExpiry() {
+        Store<byte[]> store = node.store("mixed", Codec.bytes(), Reconciler.siblings());
+        Instant end = Instant.parse("2999-01-01T00:00:00Z");
+        store.put("{g}\"\t", "é\\\n\0\u009b".getBytes(UTF_8), Context.none(), Option.expiresAt(end));
+        store.put("{g}two", new byte[] {(byte) 0xff}, Context.none());
+        store.put("{g}two", new byte[0], Context.none());
+        String two = cluster.run("get --json mixed {g}two").out();
+
+        assertThat(two)
+                .isIn(
+                        "{\"key\":\"{g}two\",\"values\":[{\"base64\":\"/w==\"},{\"text\":\"\"}],\"expiry\":null}\n",
+                        "{\"key\":\"{g}two\",\"values\":[{\"text\":\"\"},{\"base64\":\"/w==\"}],\"expiry\":null}\n");
+        assertThat(cluster.run("scan --json mixed {g}"))
+                .isEqualTo(done(
+                        "{\"key\":\"{g}\\\"\\u0009\",\"values\":[{\"text\":\"é\\\\\\n\\u0000\\u009b\"}],\"expiry\":\""
+                                + end + "\"}\n" + two));
+        assertFailed("get --json mixed none", 3, "not found");
+        assertFailed("get --json --raw mixed k", 2, "cannot be combined");
+        assertFailed("scan --json --keys mixed", 2, "cannot be combined");
+    }
+
+    @Test
+    void numbers_passThroughJqAndBack_withEveryDigit(@TempDir Path directory) throws IOException {
+        record Order(long id, double weight, int items) {}
+        Shell shell = new Shell(directory);
+        shell.assume("jq --version");
+        Records<Order> orders = Records.open(node, "orders", new Order(0, 0, 0));
+        orders.put("k", new Order(Long.MAX_VALUE - 1, 2.0, 1));
+        Files.writeString(
+                directory.resolve("line"), cluster.run("scan --json orders").out());
+
+        shell.run("jq -r '.values[0].record.id' line > id; jq '.values[0].record | .items += 1' line > patch");
+
+        assertThat(directory.resolve("id")).hasContent("9223372036854775806");
+        assertThat(withInput("patch orders k -", Files.readString(directory.resolve("patch")))
+                        .exitCode())
+                .isZero();
+        assertThat(orders.get("k")).contains(new Order(Long.MAX_VALUE - 1, 2.0, 2));
+    }
+
+    private static Run withInput(String line, String input) {
+        return CommandLineCluster.dynamo(
+                line + " --connect " + cluster.seed(), input.getBytes(UTF_8), new ByteArrayOutputStream());
+    }
+
+    private static Run done(String out) {
+        return new Run(0, out, "");
+    }
+
+    private static void assertFailed(String line, int exitCode, String reason) {
+        Run run = cluster.run(line);
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(exitCode);
+        assertThat(run.err()).contains(reason).doesNotContain("\tat ");
+        assertThat(run.out()).isEmpty();
+    }
+}
