@@ -98,15 +98,10 @@ class DeleteAllTest {
     void keyThatTheNearestReplicaHasMissed_isFound_althoughRIsOne() {
         SimulatedCluster cluster = start(3, CONFIG.with("quorum.r", 1));
         Store<String> store = notes(cluster, "a");
-        cluster.isolate("a");
+        store.put("other", "v", Option.w(3));
+        cluster.clog("b", "a", Duration.ofMillis(300));
+        cluster.clog("c", "a", Duration.ofMillis(300));
         notes(cluster, "b").put("{x}1", "v");
-        // A restart forgets the missed writes, so no read is directed to the other replicas.
-        cluster.stop("b");
-        cluster.stop("c");
-        cluster.reconnectAll();
-        cluster.restart("b");
-        cluster.restart("c");
-        cluster.run(Duration.ofMillis(500));
 
         assertThat(store.deleteAll("{x}")).isEqualTo(1);
         assertThat(store.get("{x}1", Option.r(3)).value()).isEmpty();
