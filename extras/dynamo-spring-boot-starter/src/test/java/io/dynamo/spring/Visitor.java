@@ -14,10 +14,6 @@ import java.util.concurrent.CompletableFuture;
 /** Sends requests as a browser does, with one set of cookies for all ports. Does not follow redirects. */
 final class Visitor {
     private final CookieManager cookies = new CookieManager();
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .cookieHandler(cookies)
-            .build();
 
     static Visitor withSession(String value) {
         HttpCookie cookie = new HttpCookie("SESSION", value);
@@ -54,8 +50,13 @@ final class Visitor {
         return send(request(port, path));
     }
 
+    /** Uses a new connection, because Tomcat closes one after an error, and the client would not repeat a post. */
     private CompletableFuture<HttpResponse<String>> send(HttpRequest.Builder request) {
-        return http.sendAsync(request.build(), BodyHandlers.ofString());
+        HttpClient http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .cookieHandler(cookies)
+                .build();
+        return http.sendAsync(request.build(), BodyHandlers.ofString()).whenComplete((_, _) -> http.shutdown());
     }
 
     private static HttpRequest.Builder request(int port, String path) {
