@@ -1,8 +1,5 @@
 package io.dynamo.core.config;
 
-import java.net.MalformedURLException;
-import java.net.URISyntaxException;
-import java.net.URI;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
@@ -17,6 +14,9 @@ import io.dynamo.internal.TextFiles;
 import java.io.File;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +114,8 @@ record ConfigSource(String name, String text, int depth)
         // A URI resolves nothing against a jar: URL, so only the path inside the jar is used.
         int start = name.lastIndexOf("!/") + 1;
         try {
-            return List.of(read(url(name.substring(0, start) + uri(name.substring(start)).resolve(uri(included)))));
+            return List.of(read(
+                    url(name.substring(0, start) + uri(name.substring(start)).resolve(uri(included)))));
         } catch (FileNotFoundException e) {
             return List.of();
         }

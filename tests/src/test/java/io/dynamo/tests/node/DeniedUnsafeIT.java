@@ -17,8 +17,12 @@ class DeniedUnsafeIT {
     /** The server's {@code BlockedLogIT} shows that the recommended version works. */
     @Test
     void error_namesTheOption_andAVersionThatWorksWithIt(@TempDir Path directory) {
-        List<String> command =
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), DENY, "-cp", System.getProperty("java.class.path"), Application.class.getName());
+        List<String> command = List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                DENY,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Application.class.getName());
         try (ChildProcess application = new ChildProcess(directory, command)) {
             assertThat(application.exitCode()).isEqualTo(1);
             assertThat(application.output()).contains(DENY, "protobuf-bom</artifactId><version>4.37.");

@@ -75,7 +75,8 @@ class ObservedCallsTest {
     @BeforeEach
     void observe() {
         registry.observationConfig()
-                .observationHandler(DefaultMeterObservationHandler.builder(meters).build())
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build())
                 .observationHandler(new ObservationHandler<>() {
                     @Override
                     public boolean supportsContext(Observation.Context context) {
