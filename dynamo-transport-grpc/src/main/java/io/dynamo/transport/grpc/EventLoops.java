@@ -55,7 +55,11 @@ final class EventLoops {
     private EventLoopGroup newGroup(String name, int threads) {
         // Netty's own factory, because its threads have faster access to their buffer caches.
         ThreadFactory factory = Threads.withoutInheritance(new DefaultThreadFactory(name, /* daemon= */ true));
-        return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
+        // A conditional expression would have the type of their common superclass, which Netty 4.1 lacks.
+        if (epoll) {
+            return new EpollEventLoopGroup(threads, factory);
+        }
+        return new NioEventLoopGroup(threads, factory);
     }
 
     /** Starts all threads, which Netty would otherwise do at their first connection. */
