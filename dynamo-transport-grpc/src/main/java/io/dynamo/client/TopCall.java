@@ -9,7 +9,6 @@ import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.top.BusiestKeys.Result;
 import io.dynamo.internal.top.KeyCounts;
 import io.dynamo.internal.top.KeyCounts.Count;
-import io.dynamo.internal.top.KeyCounts.Key;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +77,7 @@ final class TopCall {
     private static KeyCounts counts(TopResponse response) {
         List<Count> keys = response.getKeysList().stream()
                 .map(count -> new Count(
-                        new Key(count.getStore(), count.getKey(), count.getHash()),
+                        new KeyCounts.Key(count.getStore(), count.getKey(), count.getHash()),
                         count.getReads(),
                         count.getWrites()))
                 .toList();

@@ -1,7 +1,6 @@
 package io.dynamo.internal.top;
 
 import io.dynamo.internal.top.KeyCounts.Count;
-import io.dynamo.internal.top.KeyCounts.Key;
 import io.dynamo.spi.internal.Hashes;
 import io.dynamo.spi.internal.KeyObserver;
 import java.nio.ByteBuffer;
@@ -26,7 +25,7 @@ public final class KeyCounter implements KeyObserver {
     static final int KEY_CHARS_MAX = 512;
 
     private final Set<String> stores;
-    private final Map<Key, Tally> tallies = new LinkedHashMap<>();
+    private final Map<KeyCounts.Key, Tally> tallies = new LinkedHashMap<>();
     private long total;
     private long droppedMax;
 
@@ -53,20 +52,20 @@ public final class KeyCounter implements KeyObserver {
     public void count(String store, String key, int reads, int writes) {
         if (stores.isEmpty() || stores.contains(store)) {
             add(
-                    key.length() <= KEY_CHARS_MAX ? new Key(store, key, /* hash= */ 0) : shorten(store, key),
+                    key.length() <= KEY_CHARS_MAX ? new KeyCounts.Key(store, key, /* hash= */ 0) : shorten(store, key),
                     reads,
                     writes);
         }
     }
 
-    private static Key shorten(String store, String key) {
+    private static KeyCounts.Key shorten(String store, String key) {
         int end = Character.isLowSurrogate(key.charAt(KEY_CHARS_MAX)) ? KEY_CHARS_MAX - 1 : KEY_CHARS_MAX;
         long hash = ByteBuffer.wrap(Hashes.md5(key.getBytes(StandardCharsets.UTF_8)))
                 .getLong();
-        return new Key(store, key.substring(0, end), hash | 1);
+        return new KeyCounts.Key(store, key.substring(0, end), hash | 1);
     }
 
-    private synchronized void add(Key key, int reads, int writes) {
+    private synchronized void add(KeyCounts.Key key, int reads, int writes) {
         Tally tally = tallies.get(key);
         if (tally == null) {
             if (tallies.size() == KEYS_MAX) {

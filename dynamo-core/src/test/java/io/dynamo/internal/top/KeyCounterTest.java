@@ -3,7 +3,6 @@ package io.dynamo.internal.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.internal.top.KeyCounts.Count;
-import io.dynamo.internal.top.KeyCounts.Key;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,9 @@ class KeyCounterTest {
         counter.count("likes", "k", 1, 0);
         counter.count("wages", "k", 9, 9);
 
-        List<Count> keys =
-                List.of(new Count(new Key("likes", "k", 0), 1, 5), new Count(new Key("carts", "k", 0), 1, 0));
+        List<Count> keys = List.of(
+                new Count(new KeyCounts.Key("likes", "k", 0), 1, 5),
+                new Count(new KeyCounts.Key("carts", "k", 0), 1, 0));
         assertThat(counter.counts()).isEqualTo(new KeyCounts(keys, 7, 0));
     }
 
