@@ -27,7 +27,7 @@ class ClaimHistoryTest {
         ClaimHistory history = new ClaimHistory(20);
         List.of(calls).forEach(call -> history.add("key", call));
         return history.violations().stream()
-                .map(violation -> violation.split(" ")[0])
+                .map(violation -> violation.split(" ", -1)[0])
                 .distinct()
                 .toList();
     }

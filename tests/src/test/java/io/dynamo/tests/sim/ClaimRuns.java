@@ -31,7 +31,7 @@ final class ClaimRuns {
     private static final int NODES_MAX = 7;
     private static final int CLAIMANTS = 32;
     private static final int SKEW_MILLIS = 400;
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
     /** Long enough for the records of expired claims to expire. */
     private static final Duration LULL = Duration.ofSeconds(70);
 
