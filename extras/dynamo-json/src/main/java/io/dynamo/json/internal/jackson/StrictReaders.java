@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.io.NumberOutput;
 import tools.jackson.databind.BeanDescription.Supplier;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
@@ -156,7 +157,12 @@ final class StrictReaders extends ValueDeserializerModifier {
         if (value instanceof Instant) {
             return text.endsWith("Z"); // It can lose only an offset, and is slow to print.
         }
-        String printed = value.toString();
+        // Jackson prints some of these with other digits than the JDK.
+        String printed = value instanceof Double number
+                ? NumberOutput.toString(number, /* useFastWriter= */ true)
+                : value instanceof Float number
+                        ? NumberOutput.toString(number, /* useFastWriter= */ true)
+                        : value.toString();
         return text.equals(printed) || text.equals(printed + ":00"); // A time does not print zero seconds.
     }
 
