@@ -10,11 +10,8 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Deletes one key, or all keys with a prefix. It reads from a primary replica first, because a fallback node may not
@@ -26,9 +23,6 @@ import picocli.CommandLine.Spec;
         footer = {"%nExamples:", "  dynamo delete notes todo", "  dynamo delete orders --prefix '{alice}' --dry-run"})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class DeleteCommand extends DataCommand {
-
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable String key;
@@ -45,15 +39,13 @@ final class DeleteCommand extends DataCommand {
     @Override
     void checkArguments() {
         if ((key == null) == (prefix == null)) {
-            throw new ParameterException(spec.commandLine(), "Give either KEY or --prefix PREFIX");
+            throw usageError("Give either KEY or --prefix PREFIX");
         }
         if (prefix == null && isDryRun) {
-            throw new ParameterException(spec.commandLine(), "--dry-run needs --prefix");
+            throw usageError("--dry-run needs --prefix");
         }
         if (prefix != null && prefix.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--prefix is empty; allowed: at least one character. To delete all keys, use dynamo drop");
+            throw usageError("--prefix is empty; allowed: at least one character. To delete all keys, use dynamo drop");
         }
     }
 

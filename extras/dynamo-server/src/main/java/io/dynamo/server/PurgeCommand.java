@@ -185,7 +185,7 @@ final class PurgeCommand implements Callable<Integer> {
 
     /** An update that has lost to a delete still holds the whole record, and only a reader can recognize it. */
     private boolean deleteLeftovers() {
-        List<String> stores = client.admin().status().toCompletableFuture().join().getNodesList().stream()
+        List<String> stores = DataCommand.status(client).getNodesList().stream()
                 .flatMap(node -> node.getDocumentStoresList().stream())
                 .distinct()
                 .toList();
