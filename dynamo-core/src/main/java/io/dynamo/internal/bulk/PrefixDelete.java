@@ -10,11 +10,15 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.ByteStore.Page;
 import io.dynamo.spi.internal.ByteStore.Scanned;
 import java.time.Duration;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -34,14 +39,19 @@ import java.util.function.Supplier;
  * with the next page. The first failure ends the call, so it holds one page at most.
  *
  * <p>A key that the scan misses would survive unnoticed. So the scan reads enough primary replicas to overlap every
- * write quorum. A sloppy quorum may consist of any W members, so the call also fails while that many are unreachable.
+ * write quorum. A sloppy quorum may consist of any W members, so the call also fails if that many do not answer
+ * before or after the scan. It asks them, because the failure detector takes seconds to notice a network partition.
  *
  * <p>An instance runs once, on one thread at a time.
  */
 public final class PrefixDelete {
+    /** A status waits a few seconds for a silent member, which may be longer than the timeout of a request. */
+    private static final RequestOptions STATUS_OPTIONS =
+            RequestOptions.of(Verb.SCAN, Option.timeout(Duration.ofSeconds(10)));
+
     private final StoreWriter<?> writer;
     private final StoreHandle<?> store;
-    private final Supplier<Membership> membership;
+    private final Supplier<CompletionStage<ClusterStatus>> status;
     private final String prefix;
     private final Predicate<Scanned> isSelected;
     private final RequestOptions options;
@@ -52,13 +62,13 @@ public final class PrefixDelete {
 
     private PrefixDelete(
             StoreWriter<?> writer,
-            Supplier<Membership> membership,
+            Supplier<CompletionStage<ClusterStatus>> status,
             String prefix,
             Predicate<Scanned> isSelected,
             Option... given) {
         this.writer = writer;
         this.store = writer.store;
-        this.membership = membership;
+        this.status = status;
         this.prefix = prefix;
         this.isSelected = isSelected;
         this.options = RequestOptions.of(Verb.DELETE_ALL, given);
@@ -73,17 +83,17 @@ public final class PrefixDelete {
     }
 
     public static PrefixDelete of(
-            StoreWriter<?> writer, Supplier<Membership> membership, String prefix, Option... options) {
+            StoreWriter<?> writer, Supplier<CompletionStage<ClusterStatus>> status, String prefix, Option... options) {
         if (prefix.isEmpty()) {
             throw new IllegalArgumentException(
                     "prefix is empty; allowed: at least one character. To delete all keys, drop the store");
         }
-        return new PrefixDelete(writer, membership, prefix, found -> true, options);
+        return new PrefixDelete(writer, status, prefix, found -> true, options);
     }
 
     /** Selects the keys of the whole store that read as absent, but still have values; see {@link TombstoneMetadata}. */
-    public static PrefixDelete ofLeftovers(StoreWriter<?> writer, Supplier<Membership> membership) {
-        return new PrefixDelete(writer, membership, "", found -> TombstoneMetadata.isAbsent(found.read()));
+    public static PrefixDelete ofLeftovers(StoreWriter<?> writer, Supplier<CompletionStage<ClusterStatus>> status) {
+        return new PrefixDelete(writer, status, "", found -> TombstoneMetadata.isAbsent(found.read()));
     }
 
     /** Deletes the keys and returns their number. {@code progress} gets the number so far after each page. */
@@ -98,7 +108,7 @@ public final class PrefixDelete {
 
     private long run(boolean isDryRun, LongConsumer progress) {
         try {
-            Pages<Scanned> pages = pages();
+            Pages<Scanned> pages = pages(reachableMembership().block());
             byte[] position = {};
             do {
                 Page<Scanned> page = read(pages, position).block();
@@ -109,7 +119,8 @@ public final class PrefixDelete {
                 progress.accept(keys);
                 position = page.next();
             } while (position.length > 0);
-            return finish();
+            var _ = reachableMembership().block();
+            return keys;
         } catch (DynamoException e) {
             throw incomplete(e);
         }
@@ -118,7 +129,7 @@ public final class PrefixDelete {
     /** Deletes the keys on callback threads. Once the result is cancelled, no further page is read. */
     public CompletableFuture<Long> start() {
         CompletableFuture<Long> result = new CompletableFuture<>();
-        failWith(result, CompletableFuture.runAsync(() -> deleteFrom(pages(), new byte[0], result), callbacks()));
+        failWith(result, reachableMembership().start().thenAccept(now -> deleteFrom(pages(now), new byte[0], result)));
         return result;
     }
 
@@ -137,14 +148,15 @@ public final class PrefixDelete {
                                     if (page.next().length > 0) {
                                         deleteFrom(pages, page.next(), result);
                                     } else {
-                                        result.complete(finish());
+                                        failWith(
+                                                result,
+                                                reachableMembership().start().thenAccept(_ -> result.complete(keys)));
                                     }
                                 },
-                                callbacks())
-                        .toCompletableFuture());
+                                callbacks()));
     }
 
-    private void failWith(CompletableFuture<Long> result, CompletableFuture<Void> step) {
+    private void failWith(CompletableFuture<Long> result, CompletionStage<Void> step) {
         var _ = step.exceptionally(thrown -> {
             Throwable failure = Failures.unwrap(thrown);
             result.completeExceptionally(failure instanceof DynamoException known ? incomplete(known) : failure);
@@ -156,8 +168,7 @@ public final class PrefixDelete {
         return store.environment().runtime.callbacks();
     }
 
-    private Pages<Scanned> pages() {
-        Membership now = reachableMembership();
+    private Pages<Scanned> pages(Membership now) {
         StoreQuorum quorum = now.quorum(store.name());
         int overlapping = Math.max(1, Math.min(quorum.n(), now.members().size()) - quorum.w() + 1);
         List<Option> read = new ArrayList<>(List.of(timeout));
@@ -174,10 +185,18 @@ public final class PrefixDelete {
     }
 
     /** Returns the membership, unless all copies of an acknowledged write may be out of reach. */
-    private Membership reachableMembership() {
-        Membership now = membership.get();
+    private Call<Membership> reachableMembership() {
+        return new Call<>(
+                new Operation<>(store.environment(), store.bytes(), store.name(), Verb.SCAN, prefix, STATUS_OPTIONS),
+                () -> Step.await(status.get().toCompletableFuture(), now -> new Step.Done<>(checkReachable(now))));
+    }
+
+    private Membership checkReachable(ClusterStatus answers) {
+        Membership now = MembershipMapper.toMembership(answers.getMembership());
+        List<String> unresponsive = answers.getUnresponsiveList();
         List<String> down = now.members().stream()
-                .filter(member -> !member.isUp() && !member.address().isEmpty())
+                .filter(member ->
+                        unresponsive.contains(member.id()) && !member.address().isEmpty())
                 .map(Member::id)
                 .toList();
         int w = now.quorum(store.name()).w();
@@ -208,11 +227,6 @@ public final class PrefixDelete {
         keys += page.items().stream()
                 .filter(found -> !TombstoneMetadata.isAbsent(found.read()))
                 .count();
-    }
-
-    private long finish() {
-        var _ = reachableMembership(); // members may have failed during the scan
-        return keys;
     }
 
     private DynamoException incomplete(DynamoException failure) {

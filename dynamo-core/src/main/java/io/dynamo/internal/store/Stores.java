@@ -21,9 +21,11 @@ import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.internal.update.FailedUpdates;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.internal.watch.Watches;
+import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.ByteStore;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -46,7 +48,7 @@ public final class Stores {
     private final BiFunction<String, StoreMode, ByteStore> openByteStore;
     private final Map<String, TypedStore<?>> opened = new ConcurrentHashMap<>();
     private volatile @Nullable CallObserver observer;
-    private volatile @Nullable ClusterAdmin admin;
+    private volatile @Nullable SharedStatus status;
 
     /** Implemented by the {@code admin()} of nodes and clients, which keeps it out of their public types. */
     public interface Owner extends ClaimsProvider {
@@ -145,12 +147,11 @@ public final class Stores {
 
     /** Sets the admin of the node or client, which is created after its stores. */
     public void useAdmin(ClusterAdmin admin) {
-        this.admin = admin;
+        this.status = new SharedStatus(admin);
     }
 
-    /** Returns the members and the quorums. A client waits for a node. */
-    ClusterAdmin.Membership membership() {
-        return Objects.requireNonNull(admin, "admin").members();
+    CompletionStage<ClusterStatus> status() {
+        return Objects.requireNonNull(status, "status").next();
     }
 
     /** Wraps a store for remote clients; see {@link io.dynamo.spi.ClientService#store}. */

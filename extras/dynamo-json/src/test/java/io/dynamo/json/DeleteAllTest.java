@@ -126,6 +126,36 @@ class DeleteAllTest {
         assertThat(store.deleteAll("{x}")).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writeQuorumThatHasJustBecomeUnreachable_failsTheCall(boolean isAsync) {
+        SimulatedCluster cluster = start(4, CONFIG);
+        List<String> nodes =
+                NodeInspector.of(cluster.open("a")).place("notes", "{x}1").preferenceList();
+        Store<String> store = notes(cluster, nodes.get(1));
+        cluster.isolate(nodes.get(0), nodes.get(3));
+        notes(cluster, nodes.get(0)).put("{x}1", "v"); // No failure detector has noticed the partition yet.
+
+        assertThatThrownBy(() -> {
+                    var _ = isAsync ? cluster.await(store.async().deleteAll("{x}"), MINUTE) : store.deleteAll("{x}");
+                })
+                .hasMessageContainingAll("unreachable", nodes.get(0), nodes.get(3));
+    }
+
+    @Test
+    void burstOfCalls_isNotRefused() {
+        SimulatedCluster cluster = start(3, CONFIG);
+        Store<String> store = notes(cluster, "a");
+        store.put("{7}x", "v");
+
+        var calls = IntStream.range(0, 200)
+                .mapToObj(i -> store.async().deleteAll("{" + i + "}"))
+                .toList();
+
+        assertThat(calls.stream().mapToLong(call -> cluster.await(call, MINUTE)).sum())
+                .isEqualTo(1);
+    }
+
     @Test
     void failureAfterTheFirstPage_hasAnUnknownOutcome_andASecondCallFinishes() {
         SimulatedCluster cluster = start(3, CONFIG);
