@@ -133,13 +133,19 @@ final class ClaimHistory {
     }
 
     private boolean mayHoldDuring(List<Call> calls, Call claim, Call during) {
-        // The claim is over once its owner has released the key, or has found it taken.
         long until = calls.stream()
-                .filter(call -> call.owner.equals(claim.owner) && call.end >= claim.end)
-                .filter(call -> call.result == (call.method == Method.RELEASE ? Result.DONE : Result.TAKEN))
+                .filter(call -> isOverAfter(claim, call))
                 .mapToLong(Call::end)
                 .reduce(claim.end + claim.lifetime + graceNanos, Math::min);
         return claim.result != Result.NOT_APPLIED && claim.start <= during.end && during.start <= until;
+    }
+
+    /** Returns whether a call shows that a claim is over, so that it must never come back. */
+    private static boolean isOverAfter(Call claim, Call call) {
+        if (call.owner.equals(claim.owner)) {
+            return call.end >= claim.end && call.result == (call.method == Method.RELEASE ? Result.DONE : Result.TAKEN);
+        }
+        return call.start > claim.end && call.method != Method.RELEASE && call.result == Result.DONE;
     }
 
     private static Stream<Call> of(List<Call> calls, Method method, String owner) {

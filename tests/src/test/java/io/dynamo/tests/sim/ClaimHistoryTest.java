@@ -53,6 +53,17 @@ class ClaimHistoryTest {
     }
 
     @Test
+    void claimThatACallHasFoundExpired_mustNotComeBack() {
+        assertThat(broken(WON_FOR_50, call(OWNER, "", 52, DONE), call(OWNER, "one", 60, DONE)))
+                .containsExactly("PHANTOM");
+        assertThat(broken(WON_FOR_50, call(OWNER, "", 52, DONE), call(CLAIM, "two", 60, TAKEN)))
+                .containsExactly("PHANTOM");
+
+        assertThat(broken(WON_FOR_50, call(OWNER, "", 52, DONE), call(OWNER, "one", 54, DONE)))
+                .isEmpty();
+    }
+
+    @Test
     void ownerThatCannotHoldTheKey_isAPhantom() {
         assertThat(broken(call(CLAIM, "one", 0, TAKEN))).containsExactly("PHANTOM");
         assertThat(broken(call(CLAIM, "one", 0, NOT_APPLIED), call(OWNER, "one", 10, DONE)))

@@ -77,6 +77,10 @@ final class ClaimRuns {
                 .with("cluster.partitions", 8)
                 .with("clock.skew-max", SKEW_MILLIS + "ms")
                 .with("limits.siblings-max", random.happens(0.2) ? 8 : 100);
+        if (!isInMemory && random.happens(0.3)) {
+            config = config.with("stores.names.durability", "buffered")
+                    .with("stores.names.unsynced-writes-max", random.happens(0.5) ? "off" : "100");
+        }
         return random.happens(0.5)
                 ? config
                 : config.with("quorum.r", 1).with("quorum.w", 1).with("quorum.pr", 0);

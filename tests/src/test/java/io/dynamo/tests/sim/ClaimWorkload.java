@@ -17,16 +17,19 @@ import io.dynamo.tests.sim.ClaimHistory.Method;
 import io.dynamo.tests.sim.ClaimHistory.Result;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /** Claims, reads and releases keys through random nodes and clients, and records the calls in a {@link ClaimHistory}. */
 final class ClaimWorkload {
     static final String STORE = "names";
 
-    /** A call that has not ended after this time was lost with its node. */
+    /** A call that has not ended after this time was lost with its node, or hangs. */
     static final Duration CALL_LIMIT = Duration.ofSeconds(8);
 
     private static final List<Option> WEAK = List.of(Option.r(1), Option.w(1), Option.pr(0), Option.pw(0));
@@ -37,6 +40,8 @@ final class ClaimWorkload {
     private final ClaimHistory history;
     private final SeededRandom random;
     private final AsyncClaims client;
+    // Returns for each node's claims whether that node still runs.
+    private final Map<AsyncClaims, BooleanSupplier> isUp = new IdentityHashMap<>();
     private int owners;
     private int running;
 
@@ -95,8 +100,14 @@ final class ClaimWorkload {
     /** Returns the claims of a random node, or the client's if that node is down. */
     AsyncClaims anyNode() {
         List<String> ids = cluster.ids();
-        DynamoNode node = cluster.node(ids.get(random.below(ids.size())));
-        return node == null ? client : Claims.open(node, STORE).async();
+        String id = ids.get(random.below(ids.size()));
+        DynamoNode node = cluster.node(id);
+        if (node == null) {
+            return client;
+        }
+        AsyncClaims claims = Claims.open(node, STORE).async();
+        isUp.put(claims, () -> cluster.ids().contains(id) && node.equals(cluster.node(id)));
+        return claims;
     }
 
     /** Makes a call and records it. The result always completes normally. */
@@ -119,7 +130,12 @@ final class ClaimWorkload {
         };
         CompletableFuture<Call> call =
                 answered.exceptionally(e -> ended.apply(owner, resultOf(e))).toCompletableFuture();
-        cluster.after(CALL_LIMIT, () -> call.complete(ended.apply(owner, Result.UNKNOWN)));
+        cluster.after(CALL_LIMIT, () -> {
+            Call lost = ended.apply(owner, Result.UNKNOWN);
+            if (call.complete(lost) && isUp.getOrDefault(claims, () -> true).getAsBoolean()) {
+                violations.add("RESULT of a call is missing long after its timeout: " + key + " " + lost);
+            }
+        });
         running++;
         return call.whenComplete((done, _) -> {
             running--;
