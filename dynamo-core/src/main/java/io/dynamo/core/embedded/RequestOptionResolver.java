@@ -87,6 +87,10 @@ final class RequestOptionResolver {
                     "option durable = " + durable + " for store " + store
                             + " cannot be met: this node keeps its data in memory; allowed: 0, or a storage.engine with a disk");
         }
+        if (pw == RequestOptions.MAJORITY) {
+            // A replica that has lost an unsynced write in a crash would still count towards the next majority.
+            durable = Math.max(1, durable);
+        }
         int acks = including(w, pw, now.n(), members);
         boolean awaitsAll = isRemoval && Math.min(now.r(), next.r()) + acks <= n;
         return new WritePlan(acks, pw, durable, awaitsAll, timeoutNanos, options.trace(), isForClient);

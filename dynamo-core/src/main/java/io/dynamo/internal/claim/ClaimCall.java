@@ -47,7 +47,7 @@ final class ClaimCall {
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
-    /** A record outlives its last ballot by at least this, so that it does not expire during a call. */
+    /** A record outlives its last ballot by at least this, so that it does not expire during another one. */
     private static final long KEEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
     /** Nodes refuse a later expiry, so such a record never expires. */
     private static final long EXPIRY_MILLIS_MAX =
@@ -66,6 +66,8 @@ final class ClaimCall {
     private @Nullable Change change;
     // The ballot of this call; null unless all of its writes so far have succeeded.
     private @Nullable Ballot ballot;
+    // The start of the read on which that ballot builds; without a ballot, of the latest read.
+    private long basisNanos;
     private boolean mayHaveChanged;
 
     private ClaimState lastState = ClaimState.INITIAL;
@@ -107,10 +109,16 @@ final class ClaimCall {
             throw new UnavailableException(operation + ": not finished within the timeout");
         }
         stepStartNanos = nanoTime();
+        basisNanos = ballot == null ? stepStartNanos : basisNanos;
         return Step.await(store.bytes().getTimed(operation.key, operation.options, operation.leftNanos()), this::next);
     }
 
     private Step<Optional<String>> next(TimedRead read) {
+        if (nanoTime() - basisNanos >= TimeUnit.MILLISECONDS.toNanos(KEEP_MILLIS)) {
+            // After so long a pause, siblings that this call must see may have expired.
+            ballot = null;
+            return read();
+        }
         endStep();
         ClaimState state = decode(read.siblings());
         if (change == null) {
@@ -127,6 +135,7 @@ final class ClaimCall {
             return write(state.propose(wanted), read, this::read, this::afterFailedWrite);
         }
         ballot = null;
+        basisNanos = stepStartNanos;
         // An expiry is a change like any other. Otherwise a node with a slower clock would bring the claim back.
         if (state.isSettled() && wanted.equals(state.claim())) {
             return result(wanted);

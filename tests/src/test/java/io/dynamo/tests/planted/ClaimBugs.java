@@ -22,6 +22,9 @@ final class ClaimBugs {
             named("a claim or release ignores an unfinished ballot")
                     .in("ClaimCall", "state.isSettled() && wanted.equals(", "wanted.equals(")
                     .failsTest("ClaimsSimTest", "failedClaim_reportsItsOutcome_andStaysReleased"),
+            named("a claim is not synced in a buffered store")
+                    .in("RequestOptionResolver", "Math.max(1, durable)", "Math.max(0, durable)")
+                    .failsTest("ClaimsUnderFaultsSimTest", "crashOfOneReplica_erasesNoClaim_whateverTheDurability"),
             named("a claim expires without a margin for wrong clocks")
                     .in("NodeByteStore", "earliestMillis() - skewMillis()", "earliestMillis()")
                     .in("NodeByteStore", "latestMillis() + skewMillis()", "latestMillis()")

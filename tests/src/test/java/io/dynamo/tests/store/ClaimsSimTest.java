@@ -62,7 +62,7 @@ class ClaimsSimTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {100, 4})
+    @ValueSource(ints = {100, 4, 1})
     void simultaneousClaimants_haveExactlyOneWinner_whateverTheSiblingLimit(int siblingsMax) {
         start(5, CONFIG.with("limits.siblings-max", siblingsMax));
         List<Claims> nodes = cluster.ids().stream().map(this::at).toList();

@@ -1,0 +1,114 @@
+package io.dynamo.tests.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.dynamo.api.Claims;
+import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoException;
+import io.dynamo.api.Option;
+import io.dynamo.api.QuorumException;
+import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.testkit.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a claim survives the faults of a minority of its replicas, and of its readers. */
+class ClaimsUnderFaultsSimTest {
+    private static final DynamoConfig CONFIG =
+            DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 8);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final List<String> KEYS =
+            IntStream.range(0, 30).mapToObj(i -> "key-" + i).toList();
+
+    private SimulatedCluster cluster;
+
+    private Claims at(String node) {
+        return Claims.open(cluster.open(node), "names");
+    }
+
+    /** Starts three nodes, and claims all keys while node a is cut off. */
+    private void claimWithoutA(DynamoConfig config, Option... options) {
+        cluster = SimulatedCluster.start(1, 3, config);
+        assertThat(at("a").claim("first", "one")).isTrue();
+        cluster.settle();
+        cluster.isolate("a");
+        KEYS.forEach(key -> assertThat(at("b").claim(key, "one", options)).isTrue());
+    }
+
+    @Test
+    void crashOfOneReplica_erasesNoClaim_whateverTheDurability() {
+        claimWithoutA(
+                CONFIG.with("stores.names.durability", "buffered").with("stores.names.unsynced-writes-max", 1_000),
+                Option.durable(0));
+
+        cluster.crash("b");
+        cluster.reconnectAll();
+        cluster.isolate("c");
+        cluster.restart("b");
+        cluster.run(Duration.ofSeconds(2));
+
+        assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+    }
+
+    @Test
+    void replicaThatLostItsDisk_isNoPartOfAMajority_untilItHasRecovered() {
+        claimWithoutA(CONFIG);
+        cluster.crash("b");
+        cluster.wipe("c");
+        cluster.boot("c");
+        cluster.run(Duration.ofSeconds(15));
+        cluster.reconnectAll();
+        cluster.run(Duration.ofSeconds(15));
+
+        assertThatExceptionOfType(QuorumException.class).isThrownBy(() -> at("a").claim("key-0", "two"));
+        cluster.restart("b");
+        assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+    }
+
+    @Test
+    void loweringN_keepsTheClaimsThatTheRemainingReplicaHasMissed() {
+        claimWithoutA(CONFIG.with("anti-entropy.interval", "1d"));
+        // The lost disk takes the list of missed writes with it.
+        cluster.wipe("b");
+        cluster.reconnectAll();
+        cluster.boot("b");
+        var change = cluster.open("c").admin().change(new StoreQuorum("names", 1, 1, 1));
+        cluster.await(change, LIMIT);
+        cluster.run(Duration.ofSeconds(20));
+
+        assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+    }
+
+    @Test
+    void readThatIsPausedUntilItsAnswersHaveExpired_doesNotFindTheKeyFree() {
+        cluster = SimulatedCluster.start(1, 3, CONFIG.with("clock.skew-max", "1s"));
+        KEYS.forEach(key -> at("a").claim(key, "one", Option.expiresAfter(Duration.ofSeconds(10))));
+        List<CompletionStage<Optional<String>>> reads = new ArrayList<>();
+        for (String key : KEYS) {
+            reads.add(at("a").async().owner(key));
+            cluster.run(Duration.ofNanos(100_000));
+        }
+
+        cluster.pause("a", Duration.ofSeconds(80));
+        cluster.run(Duration.ofSeconds(1));
+        KEYS.forEach(key ->
+                assertThat(at("b").claim(key, "one", Option.neverExpires())).isTrue());
+        cluster.run(Duration.ofSeconds(80));
+
+        int failures = 0;
+        for (var read : reads) {
+            try {
+                assertThat(cluster.await(read, LIMIT)).contains("one");
+            } catch (DynamoException _) {
+                failures++;
+            }
+        }
+        assertThat(failures).as("reads that the pause has hit").isPositive();
+    }
+}
