@@ -23,7 +23,7 @@ record ClaimState(Ballot promised, Ballot accepted, Claim claim, boolean isChose
     // The first byte never occurs in UTF-8, so no text is mistaken for a claim.
     private static final short MAGIC = (short) 0xC1A1;
     private static final byte FORMAT = 1;
-    private static final int HEADER_BYTES = Short.BYTES + 2 + 6 * Long.BYTES;
+    static final int HEADER_BYTES = Short.BYTES + 2 + 6 * Long.BYTES;
 
     /** Merges two states. This is commutative, associative and idempotent. */
     ClaimState merge(ClaimState other) {

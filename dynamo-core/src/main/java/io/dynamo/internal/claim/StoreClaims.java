@@ -4,6 +4,7 @@ import io.dynamo.api.AsyncClaims;
 import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Expiry;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
@@ -68,6 +69,12 @@ public final class StoreClaims implements Claims {
     private ClaimCall claiming(String key, String owner, Option... options) {
         checkOwner(owner);
         Operation<Optional<String>> operation = operation(Verb.CLAIM, key, options);
+        // A ballot would take this refusal for too many siblings, and retry until its timeout.
+        int bytes = ClaimState.HEADER_BYTES + owner.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > store.bytes().valueBytesMax()) {
+            throw new LimitExceededException(operation + " needs " + bytes + " bytes with its owner; limits.value is "
+                    + store.bytes().valueBytesMax() + " bytes");
+        }
         return new ClaimCall(store, operation, read -> {
             Claim wanted = new Claim(owner, endMillis(operation.options.expiry(), read));
             return current -> current.equals(Claim.FREE)

@@ -57,10 +57,11 @@ final class ClaimClient {
         return stores.claims(store).async();
     }
 
-    /** Returns a store with the three methods that claims use. */
+    /** Returns a store with the methods that claims use. */
     private ByteStore bytes() {
         InvocationHandler handler = (proxy, method, args) -> switch (method.getName()) {
             case "timeoutNanos" -> ((RequestOptions) args[0]).timeoutNanos(TIMEOUT);
+            case "valueBytesMax" -> Integer.MAX_VALUE;
             case "getTimed" ->
                 ask(
                         (long) args[2],

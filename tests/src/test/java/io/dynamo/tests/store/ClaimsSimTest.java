@@ -8,6 +8,7 @@ import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
@@ -186,6 +187,17 @@ class ClaimsSimTest {
 
         cluster.run(Duration.ofSeconds(9));
         assertThat(at("c").owner("ann")).isEqualTo(Optional.of("one"));
+    }
+
+    @Test
+    void ownerAboveTheValueLimit_isRefusedWithoutAWrite() {
+        start(3, CONFIG.with("limits.value", "100B"));
+
+        assertThatExceptionOfType(LimitExceededException.class)
+                .isThrownBy(() -> at("a").claim("ann", "o".repeat(49)))
+                .withMessageContaining("needs 101 bytes with its owner; limits.value is 100 bytes");
+        assertThat(raw("a").keys()).isEmpty();
+        assertThat(at("a").claim("ann", "o".repeat(48))).isTrue();
     }
 
     @Test
