@@ -70,11 +70,15 @@ record ClaimState(Ballot promised, Ballot accepted, Claim claim, boolean isChose
                 .array();
     }
 
+    static boolean isClaim(byte[] bytes) {
+        return bytes.length >= HEADER_BYTES && ByteBuffer.wrap(bytes).getShort() == MAGIC;
+    }
+
     private static ClaimState decode(byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length < HEADER_BYTES || in.getShort() != MAGIC) {
+        if (!isClaim(bytes)) {
             throw new IllegalArgumentException("the value is not a claim; use a store for nothing but claims");
         }
+        ByteBuffer in = ByteBuffer.wrap(bytes).position(Short.BYTES);
         int format = Byte.toUnsignedInt(in.get());
         if (format != FORMAT) {
             throw new IllegalArgumentException(

@@ -43,6 +43,11 @@ public final class StoreClaims implements Claims {
         this.calls = calls;
     }
 
+    /** Returns whether a stored value is the state of a claim, in any format. */
+    public static boolean isClaim(byte[] value) {
+        return ClaimState.isClaim(value);
+    }
+
     @Override
     public boolean claim(String key, String owner, Option... options) {
         requireArguments(key, owner, options);

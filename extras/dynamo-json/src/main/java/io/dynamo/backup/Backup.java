@@ -118,6 +118,16 @@ public final class Backup {
     }
 
     /**
+     * {@return the names of the stores that a backup file covers} The file is not verified.
+     *
+     * @throws IOException if its first line cannot be read
+     */
+    public static Set<String> storesOf(Path file) throws IOException {
+        Dependency.JACKSON.check(Backup.class);
+        return BackupReader.storesOf(file);
+    }
+
+    /**
      * Allows the backup to proceed while members are down, provided that one primary replica of each key is available.
      * The file may then lack recent writes.
      */

@@ -9,6 +9,7 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.claim.StoreClaims;
 import io.dynamo.internal.store.DocumentStores;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Json;
@@ -99,6 +100,14 @@ abstract class DataCommand implements Callable<Integer> {
         return read.siblings().isEmpty()
                 ? DocumentStores.holdsDocuments(store, () -> MembershipMapper.isDocumentStore(status(client), name))
                 : isRecord(read);
+    }
+
+    /** Refuses to change a claim, because calls of {@code Claims} fail on any other value. */
+    final void refuseClaim(String key, ReadResult<byte[]> read) {
+        if (read.siblings().stream().anyMatch(StoreClaims::isClaim)) {
+            throw new IllegalArgumentException(
+                    name + "/" + key + " is a claim: change it through Claims in Java, or erase it with delete");
+        }
     }
 
     static boolean isRecord(ReadResult<byte[]> read) {

@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
@@ -57,7 +58,9 @@ final class PatchCommand extends DataCommand {
         }
         RecordPatch patch = RecordPatch.parse(bytes, isForced);
         // Check first, because opening a store for documents declares that it holds them.
-        if (!isRecord(getExisting(store, key, RequestOptions.needingPrimary()))) {
+        ReadResult<byte[]> read = getExisting(store, key, RequestOptions.needingPrimary());
+        refuseClaim(key, read);
+        if (!isRecord(read)) {
             throw new IllegalArgumentException(
                     name + "/" + key + " is a plain value, not a record: replace it with put");
         }

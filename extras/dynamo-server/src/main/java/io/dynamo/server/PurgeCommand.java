@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         name = "purge",
         description = {
             "Erases deleted values from the files of all members.",
-            "Rewrites all data files, and takes about two minutes after a recent delete.",
+            "Rewrites all data files, and takes two minutes or more after a recent delete.",
             "Names the members that it waits for. Exits with status 1 after the timeout."
         },
         footer = {"%nExamples:", "  dynamo purge --wait"})
@@ -134,7 +134,8 @@ final class PurgeCommand implements Callable<Integer> {
         membership = client.admin().members();
         hasMembershipChanged = false;
         if (membership.phase() != Phase.STABLE) {
-            report("a membership change is in progress;" + MembershipText.waitsForText(membership));
+            String waitsFor = MembershipText.waitsForText(membership);
+            report("a membership change is in progress" + (waitsFor.isEmpty() ? "" : "; it" + waitsFor));
         }
         return membership.phase() == Phase.STABLE;
     }

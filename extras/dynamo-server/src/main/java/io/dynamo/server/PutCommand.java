@@ -45,7 +45,7 @@ final class PutCommand extends DataCommand {
             description = "The value as text, or - to read it from standard input.")
     private String value;
 
-    @Option(names = "--raw", description = "Writes without checking whether the store holds records.")
+    @Option(names = "--raw", description = "Writes without checking for records and claims.")
     private boolean isRaw;
 
     // Null if the key keeps its expiry.
@@ -77,6 +77,9 @@ final class PutCommand extends DataCommand {
         // A fallback node may not know the key, and so not its expiry.
         ReadResult<byte[]> read =
                 store.get(key, expiry == null ? RequestOptions.needingPrimary() : RequestOptions.ignoringValue());
+        if (!isRaw) {
+            refuseClaim(key, read);
+        }
         if (!isRaw && refusesPlainValue(client, store, read)) {
             throw new IllegalArgumentException(
                     "store " + name + " holds records, and their readers would fail on this value:"

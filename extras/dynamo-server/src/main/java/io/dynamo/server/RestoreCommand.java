@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.api.admin.StoreMode;
 import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
@@ -9,8 +10,10 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -106,9 +109,11 @@ final class RestoreCommand implements Callable<Integer> {
         applyIf(isFullSpeed, restore::fullSpeed);
         PrintWriter err = dynamo.err();
         Restore.Summary summary;
+        List<String> clusterStores;
         try (DynamoClient client = dynamo.connect();
                 ProgressBar bar = new ProgressBar(err)) {
             restore.onProgress(bar).onProblem(bar::println);
+            clusterStores = isExact && isAllStores ? storeNames(client) : List.of();
             summary = isDryRun ? restore.dryRun(client) : restore.into(client);
         }
         for (Restore.Effect effect : Restore.Effect.values()) {
@@ -122,10 +127,30 @@ final class RestoreCommand implements Callable<Integer> {
         err.println((isDryRun ? "A dry run: nothing was changed. " : "")
                 + BackupCommand.describeCompleteness(summary.completeBefore()));
         Backup.prefixOf(from).map(BackupCommand::describePrefix).ifPresent(err::println);
+        if (!clusterStores.isEmpty()) {
+            reportStoresNotIn(from, clusterStores);
+        }
         if (summary.keys().containsKey(Restore.Effect.KEPT)) {
             err.println("Keys whose value differs from the backup were kept; --overwrite replaces them.");
         }
         return summary.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private static List<String> storeNames(DynamoClient client) {
+        return client.admin().stores().stream()
+                .filter(view -> view.mode() != StoreMode.UNDECIDED) // never opened, so it has no keys
+                .map(view -> view.name())
+                .sorted()
+                .toList();
+    }
+
+    private void reportStoresNotIn(Path backup, List<String> clusterStores) throws IOException {
+        Set<String> saved = Backup.storesOf(backup);
+        List<String> others =
+                clusterStores.stream().filter(name -> !saved.contains(name)).toList();
+        if (!others.isEmpty()) {
+            dynamo.err().println("Stores that are not in the backup were left unchanged: " + String.join(", ", others));
+        }
     }
 
     private static void applyIf(boolean isGiven, Runnable option) {

@@ -29,6 +29,7 @@ final class ScanCommand extends DataCommand {
 
     @Parameters(
             index = "1",
+            arity = "0..1",
             paramLabel = "PREFIX",
             defaultValue = "",
             description = "Lists only the keys with this prefix.")

@@ -85,7 +85,7 @@ class BackupCommandsIT {
                     DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.max-response", "1MiB"))) {
                 assertThatThrownBy(
                                 () -> Backup.of(client).maxWait(Duration.ZERO).writeTo(new ByteArrayOutputStream()))
-                        .hasMessageContainingAll("notes", "client.max-response = 1048576")
+                        .hasMessageContainingAll("notes", "client.max-response, which is now 1048576")
                         .hasMessageNotContaining("down");
                 assertThat(Restore.from(file).withoutVerification().into(client).toString())
                         .contains("refused notes/merged", "client.max-response");

@@ -3,6 +3,7 @@ package io.dynamo.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
@@ -97,6 +98,41 @@ class FixCommandsIT {
                         .exitCode())
                 .isZero();
         assertThat(players.get("k")).contains(new Player("Alice", 1, Set.of("vip"), List.of()));
+    }
+
+    @Test
+    void putAndPatch_refuseAClaim() {
+        Claims names = Claims.open(node, "names");
+        assertThat(names.claim("ann", "one")).isTrue();
+
+        assertFailed("put names ann two", 1, "names/ann is a claim");
+        assertFailed("put names ann two --expires-after 1h", 1, "names/ann is a claim");
+        assertFailed("patch names ann {}", 1, "names/ann is a claim");
+
+        assertThat(names.owner("ann")).contains("one");
+    }
+
+    @Test
+    void exactRestore_namesTheStoresThatTheBackupLacks(@TempDir Path directory) {
+        Path file = directory.resolve("bob.jsonl.gz");
+        assertThat(cluster.run("put earlier {bob}a one").exitCode()).isZero();
+        assertThat(cluster.run("put unrelated k one").exitCode()).isZero();
+        assertThat(cluster.run("backup --prefix {bob} --output " + file).exitCode())
+                .isZero();
+        String restore = "restore " + file + " --all-stores --exact";
+        assertThat(cluster.run(restore).err()).doesNotContain("left unchanged");
+        assertThat(cluster.run("put later {bob}x two").exitCode()).isZero();
+
+        Run run = cluster.run(restore);
+
+        assertThat(run.exitCode()).as(run.toString()).isZero();
+        assertThat(run.err().lines()).contains("Stores that are not in the backup were left unchanged: later");
+        assertThat(cluster.run("get later {bob}x").out()).startsWith("two");
+    }
+
+    @Test
+    void scan_showsItsPrefixAsOptional() {
+        assertThat(cluster.run("scan --help").out()).contains("[PREFIX]");
     }
 
     @Test
