@@ -14,7 +14,7 @@ class ClaimStateTest {
 
     @Test
     void encoding_matchesItsGoldenFile() {
-        byte[] golden = Golden.check("claim.hex", ClaimState.CODEC.encode(RELEASING));
+        byte[] golden = Golden.check("claim", ClaimState.CODEC.encode(RELEASING));
 
         assertThat(ClaimState.CODEC.decode(golden)).isEqualTo(RELEASING);
     }

@@ -112,9 +112,9 @@ final class ClaimRuns {
         List<Runnable> faults = List.of(
                 this::partition,
                 this::partition,
-                this::mend,
-                this::mend,
-                this::mend,
+                this::heal,
+                this::heal,
+                this::heal,
                 this::crash,
                 this::stall,
                 this::setClock,
@@ -153,7 +153,7 @@ final class ClaimRuns {
         }
     }
 
-    private void mend() {
+    private void heal() {
         note("links and nodes return");
         cluster.reconnectAll();
         cluster.ids().stream().filter(id -> !(isRemoving && id.equals(lost))).forEach(cluster::restart);
