@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -41,7 +40,7 @@ final class ClaimWorkload {
     private final SeededRandom random;
     private final AsyncClaims client;
     // Returns for each node's claims whether that node still runs.
-    private final Map<AsyncClaims, BooleanSupplier> isUp = new IdentityHashMap<>();
+    private final IdentityHashMap<AsyncClaims, BooleanSupplier> isUp = new IdentityHashMap<>();
     private int owners;
     private int running;
 
