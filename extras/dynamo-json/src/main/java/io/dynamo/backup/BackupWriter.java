@@ -14,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -28,7 +27,6 @@ final class BackupWriter {
     static final int PREFIX_VERSION = 2;
     // Also used by BackupReader, which limits lines rather than strings. The token limit fits any key's siblings.
     static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
-            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxTokenCount(1_000_000)

@@ -161,6 +161,22 @@ class RestoreLimitsTest {
         assertThat(store(node, "files").get("large").value()).contains(bytes("A"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\\\"", "\\\\", "\\u0022", "x\\n"})
+    void escapes_countAsOneCharacter_andAreNeverCutInTwo(String escaped) throws IOException {
+        String line = "{\"store\":\"files\",\"key\":\"%s\",\"values\":[{\"text\":\"%s\"}]}\n";
+        Files.writeString(
+                file, line.formatted("long", escaped.repeat(5_000)) + line.formatted("fits", escaped.repeat(500)));
+
+        try (LocalCluster target = cluster(1, SMALL)) {
+            Store<byte[]> files = store(target.node("a"), "files");
+            Restore.Summary done = Restore.from(file).withoutVerification().into(target.node("a"));
+
+            assertThat(done.problems()).singleElement().asString().contains("files/long", "limits.value");
+            assertThat(files.get("fits").value().orElseThrow()).hasSize(escaped.startsWith("x") ? 1_000 : 500);
+        }
+    }
+
     @Test
     @Tag("deep")
     void endlessLine_isRefusedBeforeItFillsTheHeap() throws IOException {
