@@ -44,7 +44,7 @@ public final class VersionSet {
 
     /** Creates a set from live versions with distinct dots, and adds those dots to the context. */
     public static VersionSet of(CausalContext context, List<Version> versions) {
-        CausalContext all = context;
+        List<Dot> more = new ArrayList<>(1);
         Version[] sorted = versions.toArray(Version[]::new);
         if (sorted.length > 1) {
             Arrays.sort(sorted, (a, b) -> a.dot().compareTo(b.dot()));
@@ -53,8 +53,16 @@ public final class VersionSet {
             if (i > 0 && sorted[i].dot().equals(sorted[i - 1].dot())) {
                 throw new IllegalArgumentException("dot " + sorted[i].dot() + " is in the set twice");
             }
-            all = all.with(sorted[i].dot());
+            if (!context.contains(sorted[i].dot())) {
+                more.add(sorted[i].dot());
+            }
         }
+        // Each with() copies the context, so several dots are added at once.
+        CausalContext all = switch (more.size()) {
+            case 0 -> context;
+            case 1 -> context.with(more.getFirst());
+            default -> context.join(CausalContext.of(List.of(), more));
+        };
         return new VersionSet(all, sorted);
     }
 
