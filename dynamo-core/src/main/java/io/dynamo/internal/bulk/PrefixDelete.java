@@ -46,8 +46,7 @@ import java.util.function.Supplier;
  */
 public final class PrefixDelete {
     /** A status waits a few seconds for a silent member, which may be longer than the timeout of a request. */
-    private static final RequestOptions STATUS_OPTIONS =
-            RequestOptions.of(Verb.SCAN, Option.timeout(Duration.ofSeconds(10)));
+    private static final Duration STATUS_WAIT = Duration.ofSeconds(4);
 
     private final StoreWriter<?> writer;
     private final StoreHandle<?> store;
@@ -186,9 +185,24 @@ public final class PrefixDelete {
 
     /** Returns the membership, unless all copies of an acknowledged write may be out of reach. */
     private Call<Membership> reachableMembership() {
+        Duration limit = STATUS_WAIT.plusNanos(store.bytes().timeoutNanos(options, /* isWrite= */ true));
+        RequestOptions asking = RequestOptions.of(Verb.SCAN, Option.timeout(limit));
         return new Call<>(
-                new Operation<>(store.environment(), store.bytes(), store.name(), Verb.SCAN, prefix, STATUS_OPTIONS),
-                () -> Step.await(status.get().toCompletableFuture(), now -> new Step.Done<>(checkReachable(now))));
+                new Operation<>(store.environment(), store.bytes(), store.name(), Verb.SCAN, prefix, asking),
+                () -> Step.await(statusWithin(limit), now -> new Step.Done<>(checkReachable(now))));
+    }
+
+    /** A status is shared with other calls, and has no deadline of its own. */
+    private CompletableFuture<ClusterStatus> statusWithin(Duration limit) {
+        CompletableFuture<ClusterStatus> answer = status.get().toCompletableFuture();
+        var timer = store.environment()
+                .runtime
+                .schedule(
+                        limit.toNanos(),
+                        () -> answer.completeExceptionally(new UnavailableException(
+                                "deleteAll " + store.name() + ": no node has reported which members are reachable")));
+        var _ = answer.whenComplete((_, _) -> timer.cancel());
+        return answer;
     }
 
     private Membership checkReachable(ClusterStatus answers) {
