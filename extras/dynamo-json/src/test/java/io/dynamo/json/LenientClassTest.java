@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -25,6 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** A class may choose not to read a stored field or constant. Its updates must not erase them. */
 class LenientClassTest {
@@ -81,9 +86,10 @@ class LenientClassTest {
     }
 
     private <V> String replace(Class<V> type, String stored, UnaryOperator<V> change) {
-        Store<String> raw = newNode.store("values", Codec.utf8(), Reconciler.lastWriteWins());
+        String store = type.getSimpleName().toLowerCase(Locale.ROOT);
+        Store<String> raw = newNode.store(store, Codec.utf8(), Reconciler.lastWriteWins());
         raw.put("k", stored.replace('\'', '"'));
-        oldNode.store("values", Json.codec(type), Reconciler.lastWriteWins()).update("k", old -> old.map(change));
+        oldNode.store(store, Json.codec(type), Reconciler.lastWriteWins()).update("k", old -> old.map(change));
         return raw.get("k").value().orElseThrow().replace('"', '\'');
     }
 
@@ -113,6 +119,125 @@ class LenientClassTest {
 
         assertThat(replace(Login.class, "{'added':1,'count':1,'hash':'h'}", old -> new Login(2, old.hash)))
                 .isEqualTo("{'added':1,'count':2,'hash':'h'}");
+    }
+
+    @JsonIgnoreProperties("removed")
+    static class Tolerant {
+        @JsonAlias("formerName")
+        String name;
+
+        @JsonAnySetter
+        void discard(String field, Object value) {}
+    }
+
+    static class Person {
+        String name;
+    }
+
+    static class ReadOnly {
+        String name;
+
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        int limit;
+    }
+
+    @Whole
+    record FromMap(String name) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static FromMap of(Map<String, Object> fields) {
+            return new FromMap((String) fields.get("name"));
+        }
+    }
+
+    @Whole
+    @JsonDeserialize(using = FromTree.Reader.class)
+    record FromTree(String name) {
+        static class Reader extends ValueDeserializer<FromTree> {
+            @Override
+            public FromTree deserialize(JsonParser in, DeserializationContext context) {
+                return new FromTree(context.readTree(in).required("name").asString());
+            }
+        }
+    }
+
+    static class Filtered {
+        @JsonIncludeProperties("name")
+        Person person;
+    }
+
+    @Test
+    void fieldsThatTheClassDiscardsItself_stayStored() {
+        String stored = "{'limit':5,'name':'ann'}";
+
+        assertThat(List.of(
+                        update(Tolerant.class, stored, old -> old.name = "bob"),
+                        update(ReadOnly.class, stored, old -> old.name = "bob"),
+                        replace(FromMap.class, stored, old -> new FromMap("bob")),
+                        replace(FromTree.class, stored, old -> new FromTree("bob"))))
+                .containsOnly("{'limit':5,'name':'bob'}");
+        assertThat(update(Filtered.class, "{'person':" + stored + "}", old -> old.person.name = "bob"))
+                .isEqualTo("{'person':{'limit':5,'name':'bob'}}");
+    }
+
+    @Test
+    void discardingClass_stillDropsAliasesAndRemovedFields() {
+        assertThat(update(Tolerant.class, "{'formerName':'ann','limit':5,'removed':1}", old -> old.name += "e"))
+                .isEqualTo("{'limit':5,'name':'anne'}");
+    }
+
+    @Test
+    void discardingClass_doesNotAffectItsNeighbours() {
+        record Team(Tolerant lead, User deputy, Map<Tier, Integer> seats) {}
+        String stored = "{'deputy':{'name':'cy','removed':1},'lead':{'limit':5,'name':'ann'},'seats':{'OLD':1}}";
+
+        assertThat(update(Team.class, stored, old -> old.lead.name = "bob"))
+                .isEqualTo(
+                        "{'deputy':{'initial':'c','name':'cy'},'lead':{'limit':5,'name':'bob'},'seats':{'BASIC':1}}");
+    }
+
+    @Test
+    void fieldsThatAWholeValueDiscardsItself_stayStored() {
+        record Member(String name, int limit) {}
+        record NewTeam(
+                @Whole Member a,
+                @Whole Member b,
+                @Whole Member c,
+                @Whole Member d) {}
+        record Team(@Whole Tolerant a, @Whole ReadOnly b, FromMap c, FromTree d) {}
+        Member ann = new Member("ann", 5);
+        Member bob = new Member("bob", 5);
+        NewTeam none = new NewTeam(null, null, null, null);
+        Document stored = writers.put(Document.EMPTY, none, new NewTeam(ann, ann, ann, ann));
+
+        stored = writers.update(stored, new Team(null, null, null, null), old -> {
+            old.a.name = "bob";
+            old.b.name = "bob";
+            return new Team(old.a, old.b, new FromMap("bob"), new FromTree("bob"));
+        });
+
+        assertThat(writers.read(stored, none)).isEqualTo(new NewTeam(bob, bob, bob, bob));
+    }
+
+    @Test
+    void editedOrMovedValueWithDiscardedFields_refusesTheUpdate() {
+        record Member(String name, int limit) {}
+        record NewTeam(
+                List<Member> members,
+                @Whole Member lead,
+                @Whole Member deputy) {}
+        record Team(List<FromMap> members, FromMap lead, FromMap deputy) {}
+        Member ann = new Member("ann", 5);
+        Document stored = writers.put(
+                Document.EMPTY,
+                new NewTeam(List.of(), null, null),
+                new NewTeam(List.of(ann), new Member("cy", 6), null));
+
+        Stream.<UnaryOperator<Team>>of(
+                        old -> new Team(List.of(new FromMap("bob")), old.lead, null),
+                        old -> new Team(old.members, null, old.lead))
+                .forEach(change -> assertThatIllegalStateException()
+                        .isThrownBy(() -> writers.update(stored, new Team(List.of(), null, null), change))
+                        .withMessageContaining("[limit]"));
     }
 
     @JsonIgnoreType

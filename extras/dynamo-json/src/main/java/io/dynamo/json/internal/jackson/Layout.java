@@ -117,6 +117,9 @@ public final class Layout {
     /** Whether the class is a collection or map that adds fields to one of the JDK. */
     final boolean extendsCollection;
 
+    /** Whether the class may have {@link DiscardedFields}, where its annotations apply. */
+    final boolean mayDiscard;
+
     final List<Part> parts;
 
     private final Class<?> type;
@@ -143,6 +146,7 @@ public final class Layout {
         this.hasHiddenState = hasOwnForm(type)
                 || (kind == Kind.OBJECT
                         && Members.allFields(base).anyMatch(field -> !Modifier.isStatic(field.getModifiers())));
+        this.mayDiscard = kind == Kind.OBJECT && DiscardedFields.arePossibleIn(type);
         if (kind == Kind.FLAT || kind == Kind.OBJECT) {
             parts.forEach(part -> Members.opened(part.field));
         }
@@ -210,7 +214,7 @@ public final class Layout {
         return isFlat(type, FLAT_DEPTH_MAX) ? Kind.FLAT : Kind.OBJECT;
     }
 
-    private static boolean isScalar(Class<?> type) {
+    static boolean isScalar(Class<?> type) {
         return type.isPrimitive()
                 || SCALARS.contains(type)
                 || Enum.class.isAssignableFrom(type)
@@ -228,6 +232,7 @@ public final class Layout {
         return type.isRecord()
                 && !hasOwnForm(type)
                 && depth > 0
+                && !DiscardedFields.arePossibleIn(type)
                 && Stream.of(type.getRecordComponents())
                         .allMatch(each -> isScalar(each.getType()) || isFlat(each.getType(), depth - 1));
     }

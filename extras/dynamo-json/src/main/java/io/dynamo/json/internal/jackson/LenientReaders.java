@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +42,7 @@ final class LenientReaders extends ValueDeserializerModifier {
         return new SimpleModule("lenient readers").setDeserializerModifier(new LenientReaders(isCodec));
     }
 
-    /** Leaves ignored only the fields that the class lists as removed, and those that it writes itself. */
+    /** Leaves ignored only the fields that the class lists as removed, and those that it derives. */
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, Supplier supplier, ValueDeserializer<?> reader) {
@@ -53,8 +54,12 @@ final class LenientReaders extends ValueDeserializerModifier {
                         JsonIgnoreProperties.Value.empty(),
                         config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo()))
                 .findIgnoredForDeserialization());
+        List<String> state = Members.allFields(bean.getBeanClass())
+                .filter(Members::isState)
+                .map(Field::getName)
+                .toList();
         bean.findProperties().stream()
-                .filter(field -> !field.couldDeserialize())
+                .filter(field -> !field.couldDeserialize() && !state.contains(field.getInternalName()))
                 .map(BeanPropertyDefinition::getName)
                 .forEach(ignored::add);
         JsonIncludeProperties.Value inclusions =

@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
@@ -39,6 +40,12 @@ public final class Members {
 
     public static String storedName(Field field) {
         return Objects.requireNonNullElse(Marker.STORED_AS.valueOn(field), field.getName());
+    }
+
+    /** Returns the stored fields that a class lists as removed for good. Records honours this on a record too. */
+    static List<String> removedFields(Class<?> type) {
+        JsonIgnoreProperties removed = type.getAnnotation(JsonIgnoreProperties.class);
+        return removed == null ? List.of() : List.of(removed.value());
     }
 
     /** Returns the fields of a class, including inherited ones. */

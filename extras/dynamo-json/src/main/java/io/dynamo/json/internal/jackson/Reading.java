@@ -22,7 +22,8 @@ public final class Reading {
      * @param actual what the record has
      * @param isPlain whether these are the same, and any later change would show in a snapshot
      * @param hasBean whether it contains an object of an application's class that is not a record
-     * @param hasUnknownFields whether Jackson has skipped a stored field, or read a constant as another one
+     * @param hasUnknownFields whether Jackson has skipped a stored field, or read a constant as another one, or a
+     *     class may have discarded a field
      */
     public record Result(Object given, Object actual, boolean isPlain, boolean hasBean, boolean hasUnknownFields) {}
 
@@ -86,6 +87,6 @@ public final class Reading {
         Object actual = Objects.requireNonNull(afterwards.take(record));
         Object given = isAltered ? actual : Objects.requireNonNull(arguments.take(record));
         boolean isPlain = !isAltered && afterwards.isExact() && comparison.isSame(given, actual);
-        return new Result(given, actual, isPlain, afterwards.hasBean(), hasUnknownFields);
+        return new Result(given, actual, isPlain, afterwards.hasBean(), hasUnknownFields || !afterwards.isExact());
     }
 }

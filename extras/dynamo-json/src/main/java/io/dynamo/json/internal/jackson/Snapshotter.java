@@ -14,9 +14,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Currency;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -49,6 +51,7 @@ public final class Snapshotter {
     private long partCount;
     private boolean isExact = true;
     private boolean hasBean;
+    private @Nullable Set<String> removedFields;
 
     /**
      * Creates one for a value of {@code Records}, which ignores the Jackson annotations of a record.
@@ -66,7 +69,7 @@ public final class Snapshotter {
         this.onLarge = () -> {};
     }
 
-    /** Returns whether the snapshots so far form a tree, and would differ after any change. */
+    /** Returns whether the snapshots so far form a tree, would differ after any change, and hide no stored field. */
     public boolean isExact() {
         return isExact;
     }
@@ -74,6 +77,11 @@ public final class Snapshotter {
     /** Returns whether any object so far has an application's class that is not a record. */
     public boolean hasBean() {
         return hasBean;
+    }
+
+    /** Returns whether a class that may have {@link DiscardedFields} lists a field as removed. */
+    boolean isRemoved(String field) {
+        return removedFields != null && removedFields.contains(field);
     }
 
     /** Returns the state of a value. */
@@ -134,6 +142,11 @@ public final class Snapshotter {
             case OBJECT -> {
                 snapshot.parts = takeFields(value, snapshot.layout);
                 snapshot.isPartial = snapshot.layout.hasHiddenState;
+                if (snapshot.layout.mayDiscard && (isCodec || snapshot.layout.isWhole || !(value instanceof Record))) {
+                    isExact = false;
+                    removedFields = Objects.requireNonNullElseGet(removedFields, HashSet::new);
+                    removedFields.addAll(Members.removedFields(value.getClass()));
+                }
             }
             case LIST, SET, COLLECTION -> {
                 Collection<?> elements = (Collection<?>) value;

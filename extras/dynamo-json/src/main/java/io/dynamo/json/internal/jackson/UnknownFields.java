@@ -1,6 +1,5 @@
 package io.dynamo.json.internal.jackson;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -40,9 +39,7 @@ public final class UnknownFields {
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser in, ValueDeserializer<?> reader, Object owner, String name) {
             Class<?> type = owner instanceof Class<?> given ? given : owner.getClass();
-            // Records ignores the other annotations of a record.
-            JsonIgnoreProperties removed = type.getAnnotation(JsonIgnoreProperties.class);
-            if (removed == null || !List.of(removed.value()).contains(name)) {
+            if (!Members.removedFields(type).contains(name)) {
                 Optional.ofNullable(Reading.of(context)).ifPresent(Reading::noteUnknownField);
                 if (context.getAttribute(Found.class) instanceof Found found) {
                     found.fields.add(Map.entry(type, name));
@@ -134,7 +131,7 @@ public final class UnknownFields {
     private static byte @Nullable [] keep(
             JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated, boolean isWhole) {
         Found inStored = new Found();
-        Object value = read(mapper, type, stored, inStored);
+        Object value = readStored(mapper, type, stored, inStored);
         if (inStored.isEmpty()) {
             return null;
         }
@@ -169,7 +166,7 @@ public final class UnknownFields {
      */
     public static void checkMoves(JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] written) {
         Found found = new Found();
-        Object value = read(mapper, type, stored, found);
+        Object value = readStored(mapper, type, stored, found);
         if (!found.isEmpty()) {
             Found after = new Found();
             JsonNode knownAfter = written(mapper, type, read(mapper, type, written, after));
@@ -266,13 +263,42 @@ public final class UnknownFields {
         return mapper.readerFor(type).withAttribute(Found.class, found).readValue(json);
     }
 
+    /** Also finds the {@link DiscardedFields}, whose classes are unknown. */
+    @SuppressWarnings("ReferenceEquality")
+    private static @Nullable Object readStored(JsonMapper mapper, JavaType type, byte[] json, Found found) {
+        Object value = read(mapper, type, json, found);
+        Snapshotter parts = new Snapshotter(/* isCodec= */ mapper != Jackson.MAPPER);
+        parts.take(value);
+        if (!parts.isExact()) {
+            JsonNode known = written(mapper, type, value);
+            DiscardedFields.find(parse(mapper, json), known, altered -> readsAs(mapper, type, altered, known)).stream()
+                    .filter(name -> !parts.isRemoved(name))
+                    .forEach(name -> found.fields.add(Map.entry(Object.class, name)));
+        }
+        return value;
+    }
+
+    private static boolean readsAs(JsonMapper mapper, JavaType type, JsonNode altered, JsonNode known) {
+        Found found = new Found();
+        try {
+            return known.equals(written(mapper, type, read(mapper, type, mapper.writeValueAsBytes(altered), found)))
+                    && found.fields.stream().noneMatch(each -> each.getValue().equals(DiscardedFields.PROBE));
+        } catch (RuntimeException rejected) {
+            return false; // The application's deserializer may throw anything.
+        }
+    }
+
     /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */
     private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated) {
         if (updated instanceof ObjectNode object && stored.isObject() && known.isObject()) {
             boolean mayBeOtherClass = !Set.copyOf(known.propertyNames()).equals(Set.copyOf(object.propertyNames()))
                     || !known.path("@type").equals(object.path("@type"));
             stored.forEachEntry((name, member) -> {
-                if (known.has(name) && object.has(name)) {
+                if (known.has(name)
+                        && isUnknown(name, member, known)
+                        && known.get(name).equals(object.get(name))) {
+                    object.set(name, member); // read-only: the class writes it, but has not read it
+                } else if (known.has(name) && object.has(name)) {
                     object.set(name, merge(member, known.get(name), object.get(name)));
                 } else if (!known.has(name) && constants.contains(name)) {
                     throw refusal(); // a map key, which the class knows under another name
@@ -360,7 +386,10 @@ public final class UnknownFields {
 
     /** A null says no more than a missing field. */
     private boolean isUnknown(String name, JsonNode member, JsonNode knownOwner) {
-        return (names.contains(name) || constants.contains(name)) && !knownOwner.has(name) && !member.isNull();
+        return !member.isNull()
+                && (names.contains(name)
+                        ? !member.equals(knownOwner.get(name))
+                        : constants.contains(name) && !knownOwner.has(name));
     }
 
     private boolean isUnknownConstant(JsonNode stored, JsonNode known) {
