@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
@@ -7,27 +8,33 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * Finds the stored fields that a class drops without Jackson's reporting them, as its own deserializer or a {@code
  * JsonAnySetter} may. It reads altered copies of the stored value: such a class also drops a made-up field, and reads
- * the same without the fields that it does not know.
+ * the same whether the fields that it does not know are missing or have other values.
  */
 final class DiscardedFields {
-    /** The name of the made-up field. */
-    static final String PROBE = "\0probe";
+    /** Starts the name of a made-up field. */
+    private static final String PROBE = "\0probe";
 
     /**
      * Names the stored objects that are probably of one class, and are tested together.
@@ -37,27 +44,31 @@ final class DiscardedFields {
      */
     private record Form(Set<String> written, List<String> lost) {}
 
-    private final Map<Form, List<ObjectNode>> owners = new LinkedHashMap<>();
-    private final Set<String> names = new TreeSet<>();
-    private final JsonNode stored;
-    private final Predicate<JsonNode> readsTheSame;
+    /** A stored field that its class does not write. A {@code form} is the index of its owner's {@link Form}. */
+    private record Lost(ObjectNode owner, String name, JsonNode value, int form) {}
 
-    private DiscardedFields(JsonNode stored, Predicate<JsonNode> readsTheSame) {
+    private final Map<Form, Integer> forms = new LinkedHashMap<>();
+    private final List<Lost> lost = new ArrayList<>();
+    private final JsonNode stored;
+    private final Function<JsonNode, Optional<Set<String>>> reread;
+
+    private DiscardedFields(JsonNode stored, Function<JsonNode, Optional<Set<String>>> reread) {
         this.stored = stored;
-        this.readsTheSame = readsTheSame;
+        this.reread = reread;
     }
 
     /** Returns whether a class has code or annotations that decide which stored fields it, or a part of it, gets. */
     static boolean arePossibleIn(Class<?> type) {
-        return Stream.<Class<?>>iterate(type, each -> each != null && !Members.isPlatform(each), Class::getSuperclass)
-                .flatMap(each -> Stream.<AnnotatedElement[]>of(
-                        new Class<?>[] {each},
-                        each.getInterfaces(),
-                        each.getDeclaredFields(),
-                        each.getDeclaredMethods(),
-                        each.getDeclaredConstructors()))
-                .flatMap(Stream::of)
-                .anyMatch(DiscardedFields::selectsFields);
+        return !Members.isPlatform(type)
+                && (Stream.<AnnotatedElement[]>of(
+                                        new Class<?>[] {type},
+                                        type.getDeclaredFields(),
+                                        type.getDeclaredMethods(),
+                                        type.getDeclaredConstructors())
+                                .flatMap(Stream::of)
+                                .anyMatch(DiscardedFields::selectsFields)
+                        || Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                                .anyMatch(DiscardedFields::arePossibleIn));
     }
 
     private static boolean selectsFields(AnnotatedElement element) {
@@ -70,64 +81,121 @@ final class DiscardedFields {
             }
         }
         return Stream.of(JsonAnySetter.class, JsonIncludeProperties.class, JsonDeserialize.class, JsonUnwrapped.class)
-                .anyMatch(element::isAnnotationPresent);
+                        .anyMatch(element::isAnnotationPresent)
+                || Stream.of(element.getAnnotations())
+                        .anyMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class));
     }
 
     /**
-     * Returns the names of the discarded fields.
+     * Returns the names of the discarded fields, each with the sets of fields that its owners write.
      *
      * @param known the stored value after a round trip through its class
-     * @param readsTheSame whether a value has that round trip too, and Jackson does not report {@link #PROBE} in it
+     * @param reread returns the unknown fields that Jackson reports in a value; empty unless it has that round trip too
      */
-    static Set<String> find(JsonNode stored, JsonNode known, Predicate<JsonNode> readsTheSame) {
-        DiscardedFields found = new DiscardedFields(stored, readsTheSame);
+    static Map<String, Set<Set<String>>> find(
+            JsonNode stored, JsonNode known, Function<JsonNode, Optional<Set<String>>> reread) {
+        DiscardedFields found = new DiscardedFields(stored, reread);
         found.collect(stored, known);
-        found.owners.forEach((form, objects) -> {
-            if (found.isUnnoticed(objects, each -> each.set(PROBE, each.get(form.lost.getFirst())))) {
-                found.addUnread(objects, form.lost);
-            }
-        });
-        return found.names;
+        Set<String> reported = new HashSet<>();
+        List<Lost> candidates = passing(
+                found.lost,
+                Lost::form,
+                fields -> found.read(fields, (owner, field) -> owner.set(PROBE + field.form, field.value))
+                        .map(reported::addAll)
+                        .isPresent());
+        candidates.removeIf(field -> reported.contains(PROBE + field.form));
+        List<Form> forms = List.copyOf(found.forms.keySet());
+        Map<String, Set<Set<String>>> discarded = new LinkedHashMap<>();
+        // One class may read a name that another one discards.
+        passing(candidates, field -> List.of(field.name, forms.get(field.form).written), found::areUnread)
+                .forEach(field -> discarded
+                        .computeIfAbsent(field.name, name -> new HashSet<>())
+                        .add(forms.get(field.form).written));
+        return discarded;
     }
 
     private void collect(JsonNode part, JsonNode known) {
         if (part.isArray()) {
             IntStream.range(0, part.size()).forEach(i -> collect(part.get(i), known.path(i)));
         } else if (part instanceof ObjectNode object && known.isObject()) {
-            List<String> lost = new ArrayList<>(0);
+            List<String> names = new ArrayList<>(0);
             object.forEachEntry((name, member) -> {
                 collect(member, known.path(name));
                 if (!known.has(name) && !member.isNull()) {
-                    lost.add(name);
+                    names.add(name);
                 }
             });
-            if (!lost.isEmpty()) {
-                owners.computeIfAbsent(new Form(Set.copyOf(known.propertyNames()), lost), form -> new ArrayList<>())
-                        .add(object);
+            if (!names.isEmpty()) {
+                int form = forms.computeIfAbsent(new Form(namesOf(known), names), added -> forms.size());
+                names.forEach(name -> lost.add(new Lost(object, name, object.get(name), form)));
             }
         }
     }
 
-    /** Leaves out the fields that the class reads under a former name. Those are few, so it bisects. */
-    private void addUnread(List<ObjectNode> objects, List<String> lost) {
-        if (isUnnoticed(objects, each -> each.remove(lost))) {
-            names.addAll(lost);
-        } else if (lost.size() > 1) {
-            addUnread(objects, lost.subList(0, lost.size() / 2));
-            addUnread(objects, lost.subList(lost.size() / 2, lost.size()));
-        }
+    /** Returns the fields of an object. Its type name is left out, because that depends on where it is stored. */
+    static Set<String> namesOf(JsonNode written) {
+        Set<String> names = new HashSet<>(written.propertyNames());
+        names.remove("@type");
+        return names;
     }
 
-    /** Alters some objects in place, reads the whole value, and restores them. */
-    private boolean isUnnoticed(List<ObjectNode> objects, Consumer<ObjectNode> alteration) {
-        List<ObjectNode> originals = objects.stream()
-                .map(each -> Jackson.NODES.objectNode().setAll(each))
-                .toList();
-        objects.forEach(alteration);
-        boolean isSame = readsTheSame.test(stored);
-        for (int i = 0; i < objects.size(); i++) {
-            objects.get(i).removeAll().setAll(originals.get(i));
+    /** Returns the fields whose group passes a test. Each test reads the whole value and few fail, so it bisects. */
+    private static List<Lost> passing(List<Lost> fields, Function<Lost, Object> group, Predicate<List<Lost>> test) {
+        if (fields.isEmpty() || test.test(fields)) {
+            return new ArrayList<>(fields);
         }
-        return isSame;
+        List<Object> groups = fields.stream().map(group).distinct().toList();
+        List<Lost> passed = new ArrayList<>();
+        if (groups.size() > 1) {
+            Set<Object> half = new HashSet<>(groups.subList(0, groups.size() / 2));
+            fields.stream()
+                    .collect(Collectors.partitioningBy(field -> half.contains(group.apply(field))))
+                    .values()
+                    .forEach(part -> passed.addAll(passing(part, group, test)));
+        }
+        return passed;
+    }
+
+    /**
+     * A field that is read may hold its default, so that only another value shows it. That shows nothing if the class
+     * rejects the other value in a made-up field too.
+     */
+    private boolean areUnread(List<Lost> fields) {
+        return read(fields, (owner, field) -> owner.remove(field.name)).isPresent()
+                && (read(fields, (owner, field) -> owner.set(field.name, other(field.value)))
+                                .isPresent()
+                        || read(fields, (owner, field) -> owner.set(PROBE + field.name, other(field.value)))
+                                .isEmpty());
+    }
+
+    /** Returns a different value of the same JSON type. */
+    private static JsonNode other(JsonNode value) {
+        if (value.isString()) {
+            return Jackson.NODES.stringNode(value.stringValue() + "1");
+        } else if (value.isArray()) {
+            return Jackson.NODES.arrayNode().addAll((ArrayNode) value).add(1);
+        } else if (value instanceof ObjectNode object) {
+            return Jackson.NODES.objectNode().setAll(object).put(PROBE, 1);
+        }
+        String text = switch (Jackson.text(value)) {
+            case "true" -> "false";
+            case "false" -> "true";
+            case "97", "97.0" -> "98";
+            default -> "97";
+        };
+        return Jackson.NODES.rawValueNode(new RawValue(text));
+    }
+
+    /** Alters the owners of some fields in place, reads the whole value, and restores them. */
+    private Optional<Set<String>> read(List<Lost> fields, BiConsumer<ObjectNode, Lost> alteration) {
+        IdentityHashMap<ObjectNode, ObjectNode> originals = new IdentityHashMap<>();
+        for (Lost field : fields) {
+            originals.computeIfAbsent(
+                    field.owner, owner -> Jackson.NODES.objectNode().setAll(owner));
+            alteration.accept(field.owner, field);
+        }
+        Optional<Set<String>> reported = reread.apply(stored);
+        originals.forEach((owner, original) -> owner.removeAll().setAll(original));
+        return reported;
     }
 }

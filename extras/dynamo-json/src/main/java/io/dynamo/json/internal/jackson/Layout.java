@@ -120,6 +120,9 @@ public final class Layout {
     /** Whether the class may have {@link DiscardedFields}, where its annotations apply. */
     final boolean mayDiscard;
 
+    /** Whether the class lists stored fields as removed for good. */
+    final boolean hasRemovedFields;
+
     final List<Part> parts;
 
     private final Class<?> type;
@@ -147,6 +150,7 @@ public final class Layout {
                 || (kind == Kind.OBJECT
                         && Members.allFields(base).anyMatch(field -> !Modifier.isStatic(field.getModifiers())));
         this.mayDiscard = kind == Kind.OBJECT && DiscardedFields.arePossibleIn(type);
+        this.hasRemovedFields = !Members.removedFields(type).isEmpty();
         if (kind == Kind.FLAT || kind == Kind.OBJECT) {
             parts.forEach(part -> Members.opened(part.field));
         }

@@ -45,7 +45,8 @@ public final class Members {
     /** Returns the stored fields that a class lists as removed for good. Records honours this on a record too. */
     static List<String> removedFields(Class<?> type) {
         JsonIgnoreProperties removed = type.getAnnotation(JsonIgnoreProperties.class);
-        return removed == null ? List.of() : List.of(removed.value());
+        Class<?> parent = type.getSuperclass();
+        return removed != null ? List.of(removed.value()) : parent == null ? List.of() : removedFields(parent);
     }
 
     /** Returns the fields of a class, including inherited ones. */

@@ -9,13 +9,14 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
 import java.net.InetAddress;
 import java.time.temporal.Temporal;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Currency;
 import java.util.Date;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public final class Snapshotter {
     private long partCount;
     private boolean isExact = true;
     private boolean hasBean;
-    private @Nullable Set<String> removedFields;
+    private @Nullable List<Object> withRemovedFields;
 
     /**
      * Creates one for a value of {@code Records}, which ignores the Jackson annotations of a record.
@@ -79,9 +80,9 @@ public final class Snapshotter {
         return hasBean;
     }
 
-    /** Returns whether a class that may have {@link DiscardedFields} lists a field as removed. */
-    boolean isRemoved(String field) {
-        return removedFields != null && removedFields.contains(field);
+    /** Returns the objects so far whose classes list stored fields as removed. */
+    List<Object> withRemovedFields() {
+        return Objects.requireNonNullElse(withRemovedFields, List.of());
     }
 
     /** Returns the state of a value. */
@@ -114,6 +115,10 @@ public final class Snapshotter {
             return value;
         }
         Layout layout = Layout.of(value);
+        if (layout.hasRemovedFields) {
+            withRemovedFields = Objects.requireNonNullElseGet(withRemovedFields, ArrayList::new);
+            withRemovedFields.add(value);
+        }
         if (layout.kind == Kind.SCALAR || layout.kind == Kind.FLAT) {
             return value;
         }
@@ -144,8 +149,6 @@ public final class Snapshotter {
                 snapshot.isPartial = snapshot.layout.hasHiddenState;
                 if (snapshot.layout.mayDiscard && (isCodec || snapshot.layout.isWhole || !(value instanceof Record))) {
                     isExact = false;
-                    removedFields = Objects.requireNonNullElseGet(removedFields, HashSet::new);
-                    removedFields.addAll(Members.removedFields(value.getClass()));
                 }
             }
             case LIST, SET, COLLECTION -> {

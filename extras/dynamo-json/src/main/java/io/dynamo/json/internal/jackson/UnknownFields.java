@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -65,11 +66,17 @@ public final class UnknownFields {
         boolean isEmpty() {
             return fields.isEmpty() && constants.isEmpty();
         }
+
+        Set<String> names() {
+            return fields.stream().map(Map.Entry::getValue).collect(Collectors.toSet());
+        }
     }
 
     private final String field;
     private final Set<String> names = new TreeSet<>();
     private final Set<String> constants;
+    /** The names that a class writes, but does not read. */
+    private final Set<String> readOnly;
     /** The names that an object has passed on to one of another class. */
     private final Set<String> misplaced = new HashSet<>();
 
@@ -79,10 +86,11 @@ public final class UnknownFields {
      */
     private boolean refusesRotations;
 
-    private UnknownFields(String field, Found found) {
+    private UnknownFields(String field, Found found, Set<String> readOnly) {
         this.field = field;
+        this.readOnly = readOnly;
         this.constants = found.constants;
-        found.fields.forEach(each -> names.add(each.getValue()));
+        names.addAll(found.names());
     }
 
     /** Returns whether a read belongs to an update. */
@@ -135,10 +143,11 @@ public final class UnknownFields {
         if (inStored.isEmpty()) {
             return null;
         }
-        UnknownFields unknown = new UnknownFields(field, inStored);
-        unknown.refusesRotations = isWhole;
         JsonNode known = written(mapper, type, value);
-        JsonNode wanted = written(mapper, type, mapper.readValue(updated, type));
+        UnknownFields unknown = new UnknownFields(field, inStored, readOnlyFields(mapper, type, known));
+        unknown.refusesRotations = isWhole;
+        Found inUpdated = new Found();
+        JsonNode wanted = written(mapper, type, read(mapper, type, updated, inUpdated));
         while (true) {
             JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated));
             byte[] kept = mapper.writeValueAsBytes(merged);
@@ -147,13 +156,13 @@ public final class UnknownFields {
                 throw unknown.refusal();
             }
             inKept.fields.removeAll(inStored.fields);
+            inKept.fields.removeAll(inUpdated.fields);
             if (inKept.fields.isEmpty()) {
                 unknown.checkMoves(parse(mapper, stored), known, merged, wanted);
                 unknown.checkConstants(parse(mapper, stored), known, inStored, inKept);
                 return kept;
             }
-            if (!unknown.misplaced.addAll(
-                    inKept.fields.stream().map(Map.Entry::getValue).toList())) {
+            if (!unknown.misplaced.addAll(inKept.names())) {
                 throw unknown.refusal();
             }
         }
@@ -170,8 +179,8 @@ public final class UnknownFields {
         if (!found.isEmpty()) {
             Found after = new Found();
             JsonNode knownAfter = written(mapper, type, read(mapper, type, written, after));
-            UnknownFields unknown = new UnknownFields(field, found);
             JsonNode known = written(mapper, type, value);
+            UnknownFields unknown = new UnknownFields(field, found, readOnlyFields(mapper, type, known));
             unknown.checkConstants(parse(mapper, stored), known, found, after);
             unknown.checkMoves(parse(mapper, stored), known, parse(mapper, written), knownAfter);
         }
@@ -263,6 +272,12 @@ public final class UnknownFields {
         return mapper.readerFor(type).withAttribute(Found.class, found).readValue(json);
     }
 
+    private static Set<String> readOnlyFields(JsonMapper mapper, JavaType type, JsonNode known) {
+        Found found = new Found();
+        var unused = read(mapper, type, mapper.writeValueAsBytes(known), found);
+        return found.names();
+    }
+
     /** Also finds the {@link DiscardedFields}, whose classes are unknown. */
     @SuppressWarnings("ReferenceEquality")
     private static @Nullable Object readStored(JsonMapper mapper, JavaType type, byte[] json, Found found) {
@@ -271,21 +286,50 @@ public final class UnknownFields {
         parts.take(value);
         if (!parts.isExact()) {
             JsonNode known = written(mapper, type, value);
-            DiscardedFields.find(parse(mapper, json), known, altered -> readsAs(mapper, type, altered, known)).stream()
-                    .filter(name -> !parts.isRemoved(name))
-                    .forEach(name -> found.fields.add(Map.entry(Object.class, name)));
+            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(
+                    parse(mapper, json), known, altered -> reread(mapper, type, altered, json, known));
+            parts.withRemovedFields().forEach(owner -> dropRemoved(mapper, owner, discarded));
+            discarded.keySet().forEach(name -> found.fields.add(Map.entry(Object.class, name)));
         }
         return value;
     }
 
-    private static boolean readsAs(JsonMapper mapper, JavaType type, JsonNode altered, JsonNode known) {
+    /** Drops the fields that an object's class lists as removed. It recognizes that class by the fields it writes. */
+    private static void dropRemoved(JsonMapper mapper, Object owner, Map<String, Set<Set<String>>> discarded) {
+        for (String name : Members.removedFields(owner.getClass())) {
+            discarded.computeIfPresent(name, (same, owners) -> {
+                owners.remove(DiscardedFields.namesOf(mapper.valueToTree(owner)));
+                return owners.isEmpty() ? null : owners;
+            });
+        }
+    }
+
+    /** Returns the unknown fields of an altered value; empty unless it is read as the stored one is. */
+    private static Optional<Set<String>> reread(
+            JsonMapper mapper, JavaType type, JsonNode altered, byte[] stored, JsonNode known) {
         Found found = new Found();
         try {
-            return known.equals(written(mapper, type, read(mapper, type, mapper.writeValueAsBytes(altered), found)))
-                    && found.fields.stream().noneMatch(each -> each.getValue().equals(DiscardedFields.PROBE));
+            JsonNode result = written(mapper, type, read(mapper, type, mapper.writeValueAsBytes(altered), found));
+            boolean isSame = known.equals(result)
+                    || hasStableParts(result, known, written(mapper, type, mapper.readValue(stored, type)));
+            return isSame ? Optional.of(found.names()) : Optional.empty();
         } catch (RuntimeException rejected) {
-            return false; // The application's deserializer may throw anything.
+            return Optional.empty(); // The application's deserializer may throw anything.
         }
+    }
+
+    /** Returns whether a value has the parts on which two reads agree. A random default is not among those. */
+    private static boolean hasStableParts(JsonNode value, JsonNode first, JsonNode second) {
+        if (!first.isContainer()) {
+            return first.equals(value) || !first.equals(second);
+        }
+        return value.size() == first.size()
+                && (first.isArray()
+                        ? IntStream.range(0, first.size())
+                                .allMatch(i -> hasStableParts(value.path(i), first.get(i), second.path(i)))
+                        : first.propertyNames().stream()
+                                .allMatch(
+                                        name -> hasStableParts(value.path(name), first.get(name), second.path(name))));
     }
 
     /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */
@@ -387,9 +431,9 @@ public final class UnknownFields {
     /** A null says no more than a missing field. */
     private boolean isUnknown(String name, JsonNode member, JsonNode knownOwner) {
         return !member.isNull()
-                && (names.contains(name)
-                        ? !member.equals(knownOwner.get(name))
-                        : constants.contains(name) && !knownOwner.has(name));
+                && (knownOwner.has(name)
+                        ? readOnly.contains(name) && !member.equals(knownOwner.get(name))
+                        : names.contains(name) || constants.contains(name));
     }
 
     private boolean isUnknownConstant(JsonNode stored, JsonNode known) {
