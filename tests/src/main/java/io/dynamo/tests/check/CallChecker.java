@@ -55,8 +55,11 @@ public final class CallChecker {
         /** Returns whether a mark had expired by a time, and a longer-lived sibling or a right clock may bring it back. */
         boolean mayBeExtended(long mark, long nanos);
 
-        /** Returns whether a mark was still live on the slowest clock, when a watch read what it reported at a time. */
-        boolean wasLiveOnSomeClock(long mark, long notifiedNanos);
+        /**
+         * Returns whether a mark was still live on the slowest clock, when a watch read what it reported at a time.
+         * Versions with a mark of {@code news} do not count, so an update cannot excuse a mark that it has revived.
+         */
+        boolean wasLiveOnSomeClock(long mark, long news, long notifiedNanos);
 
         /** Returns whether two coordinators executed the put of a plain value. */
         boolean wasExecutedTwice(long mark);
@@ -383,14 +386,15 @@ public final class CallChecker {
     private boolean isLiveOnSlowerClock(CallEvent read, long mark, long news, long goneNanos) {
         return exemptions.applies(
                 Exemption.UPDATED_WHILE_EXPIRING,
-                (updatesThatFound(mark, news).findAny().isPresent() || isKeptByPut(mark, news))
-                        && evidence.wasLiveOnSomeClock(mark, read.endedNanos)
+                (updatesThatFound(mark, news).findAny().isPresent() || mayBeKeptWithoutResult(mark, news))
+                        && evidence.wasLiveOnSomeClock(mark, news, read.endedNanos)
                         && evidence.hadExpired(mark, goneNanos));
     }
 
-    /** A put of a record is an update that keeps the fields which its class lacks, but returns no result. */
-    private boolean isKeptByPut(long mark, long added) {
-        return calls.stream().anyMatch(put -> put.isPut() && (put.adds & added) != 0 && (put.removes & mark) == 0);
+    /** An increment, a put of a record or a failed update returns no result, and may have kept a mark. */
+    private boolean mayBeKeptWithoutResult(long mark, long added) {
+        return calls.stream()
+                .anyMatch(write -> write.result == null && (write.adds & added) != 0 && (write.removes & mark) == 0);
     }
 
     private static long[] each(long marks) {

@@ -181,10 +181,10 @@ final class ApplicationKey implements CallChecker.Evidence {
     }
 
     @Override
-    public boolean wasLiveOnSomeClock(long mark, long notifiedNanos) {
+    public boolean wasLiveOnSomeClock(long mark, long news, long notifiedNanos) {
         long readMillis = Objects.requireNonNull(slowestMillisByNotification.get(notifiedNanos))
                 - ExpiryChecker.REQUEST_NANOS / 1_000_000;
-        return versionsWith(mark).anyMatch(version -> !version.isExpiredAt(readMillis));
+        return versionsWith(mark).anyMatch(version -> (marks(version) & news) == 0 && !version.isExpiredAt(readMillis));
     }
 
     private boolean outlives(Version later, Version earlier) {

@@ -31,7 +31,8 @@ class CallCheckerTest implements CallChecker.Evidence {
     private boolean isOutlived;
     private boolean hasOneLifetime;
     private long expiredNanos;
-    private boolean isLiveOnSomeClock;
+    // The marks of the only version that is live on the slowest clock.
+    private long liveOnSlowestClock;
     private long nowNanos;
 
     @BeforeEach
@@ -194,9 +195,38 @@ class CallCheckerTest implements CallChecker.Evidence {
         List.of(ADDED, Content.NONE).forEach(content -> checker.notified("watch", content, ++nowNanos));
         expired = ADD;
         expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
-        isLiveOnSomeClock = isClockBehind;
+        liveOnSlowestClock = isClockBehind ? expired : 0;
         checker.notified("watch", new Content(0, last, 0), ++nowNanos);
         assertThat(checker.check()).hasSize(violations);
+    }
+
+    /** The history of seed 1600149 of the profile swarm. */
+    @ParameterizedTest
+    @CsvSource({
+        "increment, true, 2, 5, 0",
+        "failed add, true, 2, 5, 0",
+        "add that found nothing, true, 2, 5, 1",
+        "increment, false, 2, 5, 1", // the counter vanished before its expiry
+        "increment, true, 0, 5, 1", // it has expired on all clocks
+        "increment, true, 10, 5, 1", // it has expired on all clocks, and the increment has revived it
+        "increment, true, 2, 1, 1" // it returns without the increment
+    })
+    void watch_showsAnExpiredAddAgain_withAnUpdateWithoutAResult_onlyWhileClocksDisagree(
+            String kind, boolean hadExpired, long live, long last, int violations) {
+        List.of(ADDED, Content.NONE).forEach(content -> checker.notified("watch", content, ++nowNanos));
+        expired = ADD;
+        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
+        liveOnSlowestClock = live;
+        CallEvent update = call(SLOPPY, 0).writes(8, 0);
+        switch (kind) {
+            case "failed add" -> update.ended(Outcome.UNKNOWN, nowNanos);
+            case "add that found nothing" -> update.returned(new Content(0, 4, 0));
+            default -> {}
+        }
+        checker.notified("watch", new Content(0, last, 0), ++nowNanos);
+        assertThat(checker.check())
+                .filteredOn(text -> text.contains("shows again"))
+                .hasSize(violations);
     }
 
     @ParameterizedTest
@@ -277,7 +307,7 @@ class CallCheckerTest implements CallChecker.Evidence {
         List.of(record(1), Content.NONE).forEach(content -> checker.notified("watch", content, ++nowNanos));
         expired = 3;
         expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
-        isLiveOnSomeClock = isClockBehind;
+        liveOnSlowestClock = isClockBehind ? expired : 0;
         checker.notified("watch", new Content(items, 1, 0), ++nowNanos);
         assertThat(checker.check())
                 .filteredOn(text -> text.contains("shows again"))
@@ -424,8 +454,8 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @Override
-    public boolean wasLiveOnSomeClock(long mark, long notifiedNanos) {
-        return isLiveOnSomeClock;
+    public boolean wasLiveOnSomeClock(long mark, long news, long notifiedNanos) {
+        return (liveOnSlowestClock & mark) != 0 && (liveOnSlowestClock & news) == 0;
     }
 
     @Override
