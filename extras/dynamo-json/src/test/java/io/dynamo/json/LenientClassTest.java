@@ -1,5 +1,8 @@
 package io.dynamo.json;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -238,6 +241,31 @@ class LenientClassTest {
                 .forEach(change -> assertThatIllegalStateException()
                         .isThrownBy(() -> writers.update(stored, new Team(List.of(), null, null), change))
                         .withMessageContaining("[limit]"));
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = OtherPayment.class)
+    @JsonSubTypes({@JsonSubTypes.Type(Cash.class), @JsonSubTypes.Type(OtherPayment.class)})
+    interface Payment {}
+
+    @JsonTypeName("cash")
+    record Cash(int cents) implements Payment {}
+
+    @JsonTypeName("other")
+    record OtherPayment(int cents) implements Payment {}
+
+    static class Bill {
+        int reminders;
+        Payment payment;
+    }
+
+    @Test
+    void unknownTypeName_staysStored_untilTheObjectIsReplaced() {
+        String stored = "{'payment':{'cents':5,'kind':'card'},'reminders':0}";
+
+        assertThat(update(Bill.class, stored, bill -> bill.reminders++))
+                .isEqualTo("{'payment':{'cents':5,'kind':'card'},'reminders':1}");
+        assertThat(update(Bill.class, stored, bill -> bill.payment = new Cash(5)))
+                .isEqualTo("{'payment':{'cents':5,'kind':'cash'},'reminders':0}");
     }
 
     @JsonIgnoreType

@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -49,6 +50,7 @@ final class DiscardedFields {
 
     private final Map<Form, Integer> forms = new LinkedHashMap<>();
     private final List<Lost> lost = new ArrayList<>();
+    private final List<Lost> replaced = new ArrayList<>();
     private final JsonNode stored;
     private final Function<JsonNode, Optional<Set<String>>> reread;
 
@@ -80,7 +82,9 @@ final class DiscardedFields {
                 return true;
             }
         }
-        return Stream.of(JsonAnySetter.class, JsonIncludeProperties.class, JsonDeserialize.class, JsonUnwrapped.class)
+        JsonTypeInfo typed = element.getAnnotation(JsonTypeInfo.class);
+        return (typed != null && typed.defaultImpl() != JsonTypeInfo.class)
+                || Stream.of(JsonAnySetter.class, JsonIncludeProperties.class, JsonDeserialize.class, JsonUnwrapped.class)
                         .anyMatch(element::isAnnotationPresent)
                 || Stream.of(element.getAnnotations())
                         .anyMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class));
@@ -114,6 +118,22 @@ final class DiscardedFields {
         return discarded;
     }
 
+    /**
+     * Returns the stored texts that the class replaces by another, whatever they are. It does so with a type name that
+     * it reads as the {@code defaultImpl}. The parameters are those of {@link #find}.
+     */
+    static List<String> replacedTexts(JsonNode stored, JsonNode known, Function<JsonNode, Optional<Set<String>>> reread) {
+        DiscardedFields found = new DiscardedFields(stored, reread);
+        found.collect(stored, known);
+        return passing(
+                        found.replaced,
+                        Lost::name,
+                        fields -> found.read(fields, (owner, field) -> owner.put(field.name, PROBE)).isPresent())
+                .stream()
+                .map(field -> field.value.stringValue())
+                .toList();
+    }
+
     private void collect(JsonNode part, JsonNode known) {
         if (part.isArray()) {
             IntStream.range(0, part.size()).forEach(i -> collect(part.get(i), known.path(i)));
@@ -123,6 +143,8 @@ final class DiscardedFields {
                 collect(member, known.path(name));
                 if (!known.has(name) && !member.isNull()) {
                     names.add(name);
+                } else if (member.isString() && known.path(name).isString() && !member.equals(known.get(name))) {
+                    replaced.add(new Lost(object, name, member, /* form= */ -1));
                 }
             });
             if (!names.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.jackson;
 
+import java.util.function.Function;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -286,8 +287,10 @@ public final class UnknownFields {
         parts.take(value);
         if (!parts.isExact()) {
             JsonNode known = written(mapper, type, value);
-            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(
-                    parse(mapper, json), known, altered -> reread(mapper, type, altered, json, known));
+            JsonNode stored = parse(mapper, json);
+            Function<JsonNode, Optional<Set<String>>> reread = altered -> reread(mapper, type, altered, json, known);
+            found.constants.addAll(DiscardedFields.replacedTexts(stored, known, reread));
+            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(stored, known, reread);
             parts.withRemovedFields().forEach(owner -> dropRemoved(mapper, owner, discarded));
             discarded.keySet().forEach(name -> found.fields.add(Map.entry(Object.class, name)));
         }
