@@ -7,7 +7,10 @@ import io.dynamo.spi.internal.Hashes;
 import io.dynamo.spi.internal.KeyGroups;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,7 +21,7 @@ import java.util.stream.Collectors;
  * @param digest a hash of the ring, by which the client detects that its copy is outdated
  * @param ids the node ids, in the same order as {@code members}
  * @param local the members in the client's zone
- * @param partitions the preference list of each partition
+ * @param partitions the preference list of each partition; equal lists are the same object
  */
 record ClientRing(
         long digest, List<String> ids, List<Address> members, Set<Address> local, List<List<Address>> partitions) {
@@ -26,8 +29,11 @@ record ClientRing(
     static ClientRing of(RingResponse response, String zone) {
         List<Address> members =
                 response.getMembersList().stream().map(ClientRing::address).toList();
+        Map<List<Integer>, List<Address>> distinct = new HashMap<>();
         List<List<Address>> partitions = response.getPartitionsList().stream()
-                .map(list -> list.getMemberList().stream().map(members::get).toList())
+                .map(list -> distinct.computeIfAbsent(
+                        list.getMemberList(),
+                        indexes -> indexes.stream().map(members::get).toList()))
                 .toList();
         if (members.isEmpty() || partitions.isEmpty()) {
             throw new IllegalArgumentException("a ring without members or partitions");
@@ -49,7 +55,11 @@ record ClientRing(
 
     /** Returns the preference list of a key (Dynamo §4.3). */
     List<Address> preferenceList(String key) {
-        return partitions.get(partition(key));
+        return preferenceList(key, Hashes.md5());
+    }
+
+    List<Address> preferenceList(String key, MessageDigest md5) {
+        return partitions.get(partition(key, md5));
     }
 
     /** Moves the nodes of the client's zone to the front, in their order, and returns how many there are. */
@@ -63,10 +73,10 @@ record ClientRing(
         return moved;
     }
 
-    private int partition(String key) {
+    private int partition(String key, MessageDigest md5) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         // A key with a group is placed by its group, so that these keys share a partition.
-        long position = ByteBuffer.wrap(Hashes.md5(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes)))
+        long position = ByteBuffer.wrap(md5.digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes)))
                 .getLong();
         return (int) Math.unsignedMultiplyHigh(position, partitions.size());
     }

@@ -1,9 +1,11 @@
 package io.dynamo.client;
 
 import io.dynamo.spi.Address;
+import io.dynamo.spi.internal.Hashes;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -49,12 +51,13 @@ final class Router {
         return followsRing ? preferenceRoute(store, key, takesTurns) : new Route(anyNodes(), 0);
     }
 
-    /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. */
+    /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. Not thread-safe. */
     Function<String, Route> batchRoutes(String store, boolean takesTurns) {
         ClientRing known = ring.currentRing();
-        Map<List<Address>, Route> routes = new HashMap<>();
+        Map<List<Address>, Route> routes = new IdentityHashMap<>();
+        MessageDigest md5 = Hashes.md5();
         return key -> routes.computeIfAbsent(
-                followsRing ? known.preferenceList(key) : List.of(), list -> route(store, key, takesTurns));
+                followsRing ? known.preferenceList(key, md5) : known.members(), _ -> route(store, key, takesTurns));
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */

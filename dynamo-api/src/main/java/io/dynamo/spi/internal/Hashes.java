@@ -14,9 +14,9 @@ public final class Hashes {
 
     private Hashes() {}
 
-    /** {@return the MD5 hash of the bytes} */
-    public static byte[] md5(byte[] bytes) {
-        return copy(MD5).digest(bytes);
+    /** {@return a new MD5 digest} It is ten times the size of a key, so reuse it for the keys of a batch. */
+    public static MessageDigest md5() {
+        return copy(MD5);
     }
 
     /** {@return a new SHA-256 digest} */

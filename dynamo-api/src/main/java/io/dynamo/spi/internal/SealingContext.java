@@ -24,6 +24,9 @@ public abstract class SealingContext extends Context {
     /** The length of a sealing key. */
     public static final int KEY_BYTES = 16;
 
+    /** The sealing key of a token that covers no document. */
+    protected static final byte[] NO_KEY = {};
+
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
     private static final String NONCE_ALGORITHM = "HmacSHA256";
@@ -34,22 +37,41 @@ public abstract class SealingContext extends Context {
     /** {@return the sealing key of this context's token; empty if it covers no document} */
     public abstract byte[] sealingKey();
 
-    /** {@return the context for a token and a sealing key that a node has sent} */
+    /** {@return the context for a token and a sealing key that were received} The arrays are not copied. */
     public static Context of(byte[] token, byte[] sealingKey) {
-        Context plain = Context.ofBytes(token);
-        return sealingKey.length != KEY_BYTES
-                ? plain
-                : new SealingContext() {
-                    @Override
-                    public byte[] sealingKey() {
-                        return sealingKey.clone();
-                    }
+        return token.length == 0 || token.length > MAX_BYTES
+                ? Context.ofBytes(token)
+                : new Received(token, sealingKey.length == KEY_BYTES ? sealingKey : NO_KEY);
+    }
 
-                    @Override
-                    protected byte[] encoded() {
-                        return plain.toBytes();
-                    }
-                };
+    /** {@return the context for a token that was received without a sealing key} The array is not copied. */
+    public static Context of(byte[] token) {
+        return of(token, NO_KEY);
+    }
+
+    /** {@return the token of a context, which must not be modified} Unlike {@link #toBytes}, it makes no copy. */
+    public static byte[] tokenOf(Context context) {
+        return context instanceof SealingContext own ? own.encoded() : context.toBytes();
+    }
+
+    private static final class Received extends SealingContext {
+        private final byte[] token;
+        private final byte[] sealingKey;
+
+        Received(byte[] token, byte[] sealingKey) {
+            this.token = token;
+            this.sealingKey = sealingKey;
+        }
+
+        @Override
+        public byte[] sealingKey() {
+            return sealingKey.clone();
+        }
+
+        @Override
+        protected byte[] encoded() {
+            return token;
+        }
     }
 
     /** {@return the token with an attachment; the token alone if it has no key, or would become too long} */

@@ -60,10 +60,8 @@ public final class Quorums {
             return known;
         }
         // The settings of a store may have been looked up since this object was created.
-        return settings.lookup()
-                .find(store)
-                .map(found -> inherit(store, found, defaultQuorum))
-                .orElse(defaultQuorum);
+        StoreSettings found = settings.lookup().find(store).orElse(null);
+        return found == null ? defaultQuorum : inherit(store, found, defaultQuorum);
     }
 
     /** Returns the default quorum, followed by the quorum of each store that has its own. */

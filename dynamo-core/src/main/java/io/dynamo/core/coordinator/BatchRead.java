@@ -21,7 +21,7 @@ final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
     private static final int RECORD_BYTES_MAX = 16 << 10;
 
     private final boolean asksAll;
-    // False if the caller needs only the versions' metadata; the results then omit the values.
+    // False if the caller needs only the versions' metadata.
     private final boolean withValues;
 
     BatchRead(
@@ -71,9 +71,8 @@ final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
         if (withValues && (asksAll || own.encodedBytes() > RECORD_BYTES_MAX || !(own.isEmpty() || own.hasValue()))) {
             return;
         }
-        VersionSet context = VersionSet.of(own.context(), List.of());
-        var entry = new BatchReplicaRequest.Entry(key.key(), context, CausalContext.EMPTY);
-        addKey(key, list, withValues ? own : own.withoutValues(), entry).isStoredHere = true;
+        var entry = new BatchReplicaRequest.Entry(key.key(), own.withoutVersions(), CausalContext.EMPTY);
+        addKey(key, list, own, entry).isStoredHere = true;
     }
 
     @Override

@@ -7,7 +7,7 @@ final class LaneCount {
     private static final int LANES_PER_CORE = 8;
 
     /**
-     * Each lane remembers replaced writes in up to 1 MiB. A container without a CPU limit sees all cores of its host,
+     * Each lane remembers replaced writes and recent records in up to 1.5 MiB. A container without a CPU limit sees all cores of its host,
      * and their lanes would fill a small heap.
      */
     private static final long HEAP_BYTES_PER_LANE = 16 << 20;

@@ -210,7 +210,7 @@ final class NodeByteStore implements ByteStore {
 
     /** Converts the result of a read. {@code generation} is the store's generation when the read began. */
     private Siblings siblings(long generation, byte[] key, CoordinatedRead read) {
-        VersionSet visible = mode() == StoreMode.LWW ? read.set().lastWriteOnly() : read.set();
+        VersionSet visible = visible(read.set());
         List<Sibling> values = new ArrayList<>(1);
         long nowMillis = services.clock().earliestMillis();
         Observed observed = Observed.of(visible, read.set().highestTimestamp(), nowMillis);
@@ -236,6 +236,10 @@ final class NodeByteStore implements ByteStore {
                 read.trace(),
                 services.lowWatermark().writersMillis(),
                 visible.tombstoneMetadataSeenBy(visible.context()));
+    }
+
+    private VersionSet visible(VersionSet set) {
+        return mode() == StoreMode.LWW ? set.lastWriteOnly() : set;
     }
 
     /** A delete that several primaries lack is acknowledged only once all nodes notice the outage (ADR 0076). */
@@ -392,33 +396,44 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<List<Optional<Head>>> readBatch(
             List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
-        List<StoredKey> placed = keys.stream()
-                .map(key -> services.storedKeyOf(store, encodeKey(key)))
+        List<byte[]> encoded = keys.stream().map(this::encodeKey).toList();
+        List<StoredKey> placed = encoded.stream()
+                .map(StoredKey.factory(store, services.partitions()))
                 .toList();
         checkMode();
         long generation = services.stores().generation(store);
         return node.batches()
                 .read(store, placed, withValues, resolver.read(options, leftNanos, SessionGuarantee.NONE))
                 .thenApply(found -> IntStream.range(0, keys.size())
-                        .mapToObj(i -> found.get(i).map(read -> head(generation, placed.get(i), read, withValues)))
+                        .mapToObj(i -> found.get(i).map(read -> head(generation, encoded.get(i), read, withValues)))
                         .toList())
                 .thenApply(heads -> observers.onBatchRead(store, keys, heads));
     }
 
-    private Head head(long generation, StoredKey key, CoordinatedRead found, boolean withValues) {
-        Siblings read = siblings(generation, key.key(), found);
-        return new Head(read.context(), !found.set().isEmpty(), read.lowWatermarkMillis(), withValues ? read : null);
+    private Head head(long generation, byte[] key, CoordinatedRead found, boolean withValues) {
+        VersionSet set = found.set();
+        if (withValues) {
+            Siblings read = siblings(generation, key, found);
+            return new Head(read.context(), !set.isEmpty(), read.lowWatermarkMillis(), read);
+        }
+        // The write that follows needs no outline of a document.
+        Observed observed = Observed.of(
+                visible(set), set.highestTimestamp(), services.clock().earliestMillis());
+        Context context =
+                tokens.context(scope(store, generation), key, set.context(), observed, /* hasDocument= */ false);
+        return new Head(context, !set.isEmpty(), services.lowWatermark().writersMillis(), /* read= */ null);
     }
 
     @Override
     public CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
         WritePlan plan = resolver.write(options, leftNanos);
         long generation = services.stores().generation(store);
-        List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>();
+        List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>(puts.size());
+        var place = StoredKey.factory(store, services.partitions());
         for (Put put : puts) {
             byte[] key = encodeKey(put.key(), put.write());
             checkWrite(put.key(), put.write());
-            commands.add(Map.entry(services.storedKeyOf(store, key), command(generation, key, put.write(), options)));
+            commands.add(Map.entry(place.apply(key), command(generation, key, put.write(), options)));
         }
         services.stores().ensureDefined(store, expectedMode);
         return node.batches()

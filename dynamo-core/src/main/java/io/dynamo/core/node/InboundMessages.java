@@ -116,8 +116,9 @@ final class InboundMessages {
     private void onBatch(Caller caller, Envelope envelope, BatchReplicaRequest request) {
         List<StoredKey> keys;
         try {
+            var place = StoredKey.factory(request.store(), services.partitions());
             keys = request.entries().stream()
-                    .map(entry -> services.storedKeyOf(request.store(), entry.key()))
+                    .map(entry -> place.apply(entry.key()))
                     .toList();
         } catch (IllegalArgumentException e) {
             return;

@@ -36,52 +36,15 @@ public interface RecordCache {
      */
     static Supplier<RecordCache> forLanes(StorageEngine engine, long bytesMax, boolean isVirtual) {
         if (engine.isInMemory()) {
-            return RecordCache::last;
+            return RecordCache::recent;
         }
         RecordCache shared = isVirtual ? leastRecentlyUsed(bytesMax) : caffeine(bytesMax);
         return () -> shared;
     }
 
-    /** Returns a single-threaded cache of only the latest record, which a request typically reads several times. */
-    static RecordCache last() {
-        return new RecordCache() {
-            private @Nullable StoredKey lastKey;
-            private @Nullable StoredRecord last;
-
-            @Override
-            public @Nullable StoredRecord get(StoredKey key) {
-                return isLast(key) ? last : null;
-            }
-
-            @Override
-            public void put(StoredKey key, StoredRecord record) {
-                lastKey = key;
-                last = record;
-            }
-
-            @Override
-            public void replace(StoredKey key, StoredRecord record) {
-                last = isLast(key) ? record : last;
-            }
-
-            @Override
-            public void remove(StoredKey key) {
-                if (isLast(key)) {
-                    clear();
-                }
-            }
-
-            @Override
-            public void clear() {
-                lastKey = null;
-                last = null;
-            }
-
-            private boolean isLast(StoredKey key) {
-                StoredKey known = lastKey;
-                return known != null && known.equals(key);
-            }
-        };
+    /** Returns the cache of one lane for the memory engine. */
+    static RecordCache recent() {
+        return new RecentRecords();
     }
 
     /** Returns the cache for production: it keeps the records that are read often. */

@@ -5,6 +5,7 @@ import io.dynamo.spi.internal.KeyGroups;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.security.MessageDigest;
 
 /**
  * The ring of key positions, divided into Q equal partitions (Dynamo §4.2, §6.2 strategy 3).
@@ -34,9 +35,13 @@ public final class Ring {
 
     /** Hashes a key. The tree position comes from the whole key, so a group spreads over its Merkle tree. */
     public static Hash hash(byte[] key) {
-        byte[] whole = Hashes.md5(key);
+        return hash(key, Hashes.md5());
+    }
+
+    static Hash hash(byte[] key, MessageDigest md5) {
+        byte[] whole = md5.digest(key);
         byte[] group = KeyGroups.of(key);
-        byte[] placed = group == null ? whole : Hashes.md5(group);
+        byte[] placed = group == null ? whole : md5.digest(group);
         return new Hash((long) LONG.get(placed, 0), (long) LONG.get(whole, Long.BYTES));
     }
 

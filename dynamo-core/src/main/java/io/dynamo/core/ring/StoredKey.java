@@ -1,10 +1,13 @@
 package io.dynamo.core.ring;
 
+import io.dynamo.spi.internal.Hashes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -41,18 +44,35 @@ public final class StoredKey {
 
     /** Creates the stored key of an application's key, on a ring with the given number of partitions. */
     public static StoredKey of(String store, byte[] key, int partitions) {
-        Ring.Hash place = Ring.hash(key);
-        int partition = Ring.partition(place.position(), partitions);
-        return new StoredKey(store, partition, engineKey(store, partition, key), place.treePosition());
+        return factory(store, partitions).apply(key);
+    }
+
+    /** Returns a function that does the same for many keys, and is faster. It is not thread-safe. */
+    public static Function<byte[], StoredKey> factory(String store, int partitions) {
+        MessageDigest md5 = Hashes.md5();
+        byte[] name = nameOf(store);
+        return key -> {
+            Ring.Hash place = Ring.hash(key, md5);
+            int partition = Ring.partition(place.position(), partitions);
+            return new StoredKey(store, partition, engineKey(name, partition, key), place.treePosition());
+        };
     }
 
     /** Returns the engine's form of an application's key, or of a prefix, in a given partition. */
     public static byte[] engineKey(String store, int partition, byte[] key) {
+        return engineKey(nameOf(store), partition, key);
+    }
+
+    private static byte[] nameOf(String store) {
         byte[] name = store.getBytes(StandardCharsets.UTF_8);
         if (name.length == 0 || name.length > STORE_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "store name '" + store + "' must have 1 to " + STORE_BYTES_MAX + " bytes");
         }
+        return name;
+    }
+
+    private static byte[] engineKey(byte[] name, int partition, byte[] key) {
         byte[] bytes = new byte[PARTITION_BYTES + 1 + name.length + key.length];
         bytes[0] = (byte) (partition >>> 8);
         bytes[1] = (byte) partition;

@@ -152,7 +152,7 @@ final class EntryArena {
         return ((int) address & (1 << UNITS_BITS) - 1) * UNIT;
     }
 
-    private static int readInt(byte[] chunk, int offset) {
+    static int readInt(byte[] chunk, int offset) {
         // Decoded by hand: a ByteBuffer would be allocated on each look-up, and Lincheck, which tests this class for
         // races, cannot analyze a VarHandle over a byte array.
         return chunk[offset] << 24

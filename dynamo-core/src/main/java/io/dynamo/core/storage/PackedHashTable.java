@@ -1,6 +1,5 @@
 package io.dynamo.core.storage;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -258,11 +257,13 @@ final class PackedHashTable {
     }
 
     private static long hash(byte[] key) {
-        ByteBuffer bytes = ByteBuffer.wrap(key);
+
         long hash = key.length;
         int next = 0;
         for (; next + Long.BYTES <= key.length; next += Long.BYTES) {
-            hash = mix(hash ^ bytes.getLong(next));
+            hash = mix(hash
+                    ^ ((long) EntryArena.readInt(key, next) << Integer.SIZE)
+                    ^ EntryArena.readInt(key, next + Integer.BYTES));
         }
         long rest = 0;
         for (; next < key.length; next++) {

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,8 +225,13 @@ public final class CausalContext {
         return actors.length;
     }
 
-    Actor actorOf(int index) {
-        return actors[index];
+    /** Returns the actors of the vector, followed by those with only detached dots. Do not modify the array. */
+    Actor[] numberedActors() {
+        if (detached.length == 0) {
+            return actors;
+        }
+        Stream<Actor> others = Stream.of(detached).map(Dot::actor).distinct().filter(actor -> indexOf(actor) < 0);
+        return Stream.concat(Stream.of(actors), others).toArray(Actor[]::new);
     }
 
     long counterOf(int index) {

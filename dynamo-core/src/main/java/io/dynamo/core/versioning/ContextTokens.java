@@ -80,7 +80,7 @@ public final class ContextTokens {
             throw new InvalidContextException(
                     "Context.none() used for " + describeKey(store, key) + "; pass the context of a get of this key");
         }
-        byte[] whole = context.toBytes();
+        byte[] whole = SealingContext.tokenOf(context);
         byte[] token = TokenLayout.withoutAttachment(whole);
         if (token.length > Context.MAX_BYTES || token.length <= MAC_BYTES) {
             throw new InvalidContextException(
@@ -169,7 +169,6 @@ public final class ContextTokens {
 
     /** A verified context, bound to its store and key. */
     public static final class Seen extends SealingContext {
-        private static final byte[] NO_KEY = {};
 
         private final ContextTokens tokens;
         private final String store;

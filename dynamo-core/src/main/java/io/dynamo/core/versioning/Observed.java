@@ -106,7 +106,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         // Adding 1 wraps "never" around to a short number.
         out.zigzag(timestamp - precedence).varint((endMillis + 1) & Long.MAX_VALUE);
         lifetime.write(out, HybridClock.millis(timestamp));
-        return Slice.of(out.toArray());
+        return out.toSlice();
     }
 
     static Observed decode(Slice summary, long timestamp) {

@@ -200,6 +200,10 @@ public final class VersionSet {
         if (context.contains(version.dot()) || seen.contains(version.dot())) {
             throw new IllegalStateException("dot " + version.dot() + " was minted twice: it is already in " + context);
         }
+        // The usual write has seen the whole record.
+        if (seen.covers(context)) {
+            return new VersionSet(seen.with(version.dot()), new Version[] {version});
+        }
         List<Version> kept = new ArrayList<>(versions.length + 1);
         for (Version old : versions) {
             keepUnseen(old, seen, kept);
@@ -322,6 +326,11 @@ public final class VersionSet {
         return distinct;
     }
 
+    /** Returns a set with only the context of this one. */
+    public VersionSet withoutVersions() {
+        return new VersionSet(context, EMPTY.versions);
+    }
+
     /**
      * Returns this set with empty values, for listing keys and comparing replicas. Tombstones lose their metadata,
      * except retries: copies of a retry can differ in it, so the comparison needs it.
@@ -375,11 +384,18 @@ public final class VersionSet {
 
     /** Returns when the next value can be dropped; {@link Long#MAX_VALUE} for never. */
     public long nextDropMillis(boolean isLastWriteOnly) {
+        if (isOnePermanentVersion()) {
+            return Long.MAX_VALUE;
+        }
         long first = Long.MAX_VALUE;
         for (long end : dropMillis(isLastWriteOnly)) {
             first = end == 0 ? first : Math.min(first, end);
         }
         return first;
+    }
+
+    private boolean isOnePermanentVersion() {
+        return versions.length == 1 && versions[0].expiresAtMillis() == 0;
     }
 
     /** If the key has expired, removes all versions but its deletes, so that they do not count as siblings. */
@@ -405,6 +421,9 @@ public final class VersionSet {
      * @return the set; this if nothing is dropped
      */
     public VersionSet asOf(long wallMillis, boolean isLastWriteOnly) {
+        if (isOnePermanentVersion()) {
+            return this;
+        }
         long[] ends = dropMillis(isLastWriteOnly);
         Version[] seen = versions;
         for (int i = 0; i < ends.length; i++) {

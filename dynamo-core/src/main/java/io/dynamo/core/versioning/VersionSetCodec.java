@@ -68,12 +68,11 @@ public final class VersionSetCodec {
 
     private static void write(Bytes.Writer out, VersionSet set) {
         out.u8(formatOf(set));
-        ActorIndex actors = writeContext(out, set.context());
+        Actor[] actors = writeContext(out, set.context());
         out.varint(set.versions().size());
         for (int i = 0; i < set.versions().size(); i++) {
             Version version = set.versions().get(i);
-            out.varint(actors.indexOf(version.dot().actor()))
-                    .varint(version.dot().counter());
+            writeDot(out, version.dot(), set.context(), actors);
             out.varint(version.timestamp()).varint(version.expiresAtMillis());
             out.varint(version.writeId().epochMillis()).u64(version.writeId().random());
             Slice value = version.isTombstone() ? version.tombstoneMetadata() : version.content();
@@ -107,12 +106,11 @@ public final class VersionSetCodec {
     public static Slice encodeCausality(VersionSet set, byte[] buffer) {
         Bytes.Writer out = new Bytes.Writer(buffer, 0);
         out.u8(FORMAT_WITHOUT_FLAGS);
-        ActorIndex actors = writeContext(out, set.context());
+        Actor[] actors = writeContext(out, set.context());
         out.varint(set.versions().size());
         for (int i = 0; i < set.versions().size(); i++) {
             Version version = set.versions().get(i);
-            out.varint(actors.indexOf(version.dot().actor()))
-                    .varint(version.dot().counter());
+            writeDot(out, version.dot(), set.context(), actors);
             if (version.isRetry()) {
                 out.varint(version.timestamp()).varint(Integer.toUnsignedLong(version.hashOfRetriedMetadata()));
             }
@@ -215,11 +213,11 @@ public final class VersionSetCodec {
                 precedence);
     }
 
-    static ActorIndex writeContext(Bytes.Writer out, CausalContext context) {
-        ActorIndex actors = new ActorIndex(context);
-        out.varint(actors.size());
-        for (int i = 0; i < actors.size(); i++) {
-            Actor actor = actors.actor(i);
+    /** Returns the actors in the order in which dots refer to them. */
+    static Actor[] writeContext(Bytes.Writer out, CausalContext context) {
+        Actor[] actors = context.numberedActors();
+        out.varint(actors.length);
+        for (Actor actor : actors) {
             out.u64(actor.incarnationHigh()).u64(actor.incarnationLow()).varint(actor.number());
         }
         out.varint(context.vectorSize());
@@ -229,10 +227,18 @@ public final class VersionSetCodec {
         List<Dot> detached = context.detached();
         out.varint(detached.size());
         for (int i = 0; i < detached.size(); i++) {
-            Dot dot = detached.get(i);
-            out.varint(actors.indexOf(dot.actor())).varint(dot.counter());
+            writeDot(out, detached.get(i), context, actors);
         }
         return actors;
+    }
+
+    private static void writeDot(Bytes.Writer out, Dot dot, CausalContext context, Actor[] actors) {
+        int inVector = context.indexOf(dot.actor());
+        out.varint(
+                inVector >= 0
+                        ? inVector
+                        : Arrays.binarySearch(actors, context.vectorSize(), actors.length, dot.actor()));
+        out.varint(dot.counter());
     }
 
     static CausalContext readContext(Bytes.Reader in) {

@@ -2,6 +2,7 @@ package io.dynamo.internal.operation;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,23 +26,25 @@ public final class Scatter {
             Function<T, P> partOf,
             BiFunction<P, List<T>, CompletableFuture<List<R>>> run,
             Function<Throwable, R> failed) {
-        Map<P, List<Integer>> parts = new LinkedHashMap<>();
-        for (int i = 0; i < items.size(); i++) {
-            parts.computeIfAbsent(partOf.apply(items.get(i)), part -> new ArrayList<>())
-                    .add(i);
+        Map<P, Part<T, R>> parts = new LinkedHashMap<>();
+        List<Part<T, R>> partsByItem = new ArrayList<>(items.size());
+        for (T item : items) {
+            Part<T, R> part = parts.computeIfAbsent(partOf.apply(item), _ -> new Part<>());
+            part.items.add(item);
+            partsByItem.add(part);
         }
-        // Each part sets its own elements, and the futures publish them.
-        List<R> results = new ArrayList<>(Collections.nCopies(items.size(), null));
         List<CompletableFuture<?>> running = new ArrayList<>();
-        parts.forEach((part, indexes) -> running.add(Failures.attempt(
-                        () -> run.apply(part, indexes.stream().map(items::get).toList()))
-                .exceptionally(failure -> Collections.nCopies(indexes.size(), failed.apply(failure)))
-                .thenAccept(answers -> {
-                    for (int i = 0; i < indexes.size(); i++) {
-                        results.set(indexes.get(i), answers.get(i));
-                    }
-                })));
+        parts.forEach((name, part) -> running.add(Failures.attempt(() -> run.apply(name, part.items))
+                .exceptionally(failure -> Collections.nCopies(part.items.size(), failed.apply(failure)))
+                .thenAccept(results -> part.results = results.iterator())));
         return CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> results);
+                .thenApply(_ ->
+                        partsByItem.stream().map(part -> part.results.next()).toList());
+    }
+
+    private static final class Part<T, R> {
+        final List<T> items = new ArrayList<>();
+        /** Published by the part's future. */
+        Iterator<R> results = Collections.emptyIterator();
     }
 }

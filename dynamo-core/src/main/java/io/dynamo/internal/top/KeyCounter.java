@@ -60,7 +60,7 @@ public final class KeyCounter implements KeyObserver {
 
     private static KeyCounts.Key shorten(String store, String key) {
         int end = Character.isLowSurrogate(key.charAt(KEY_CHARS_MAX)) ? KEY_CHARS_MAX - 1 : KEY_CHARS_MAX;
-        long hash = ByteBuffer.wrap(Hashes.md5(key.getBytes(StandardCharsets.UTF_8)))
+        long hash = ByteBuffer.wrap(Hashes.md5().digest(key.getBytes(StandardCharsets.UTF_8)))
                 .getLong();
         return new KeyCounts.Key(store, key.substring(0, end), hash | 1);
     }

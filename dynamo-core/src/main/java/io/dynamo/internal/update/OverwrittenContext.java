@@ -1,6 +1,7 @@
 package io.dynamo.internal.update;
 
 import io.dynamo.api.Context;
+import io.dynamo.spi.internal.SealingContext;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -40,7 +41,7 @@ public final class OverwrittenContext extends Context {
 
     /** Returns the part of such a context that applies to a write or to a read. Returns any other context unchanged. */
     public static Context unwrap(Context context, boolean isWrite) {
-        byte[] token = context.toBytes();
+        byte[] token = SealingContext.tokenOf(context);
         if (token.length <= HEADER_BYTES || token[0] != MARK) {
             return context;
         }

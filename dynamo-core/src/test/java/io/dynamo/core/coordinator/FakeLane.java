@@ -65,7 +65,7 @@ final class FakeLane {
                 engine,
                 IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
         ReplicaLookup primaries = new ReplicaLookup(routing);
-        Replica replica = new Replica(node, primaries, RecordCache.last(), actor -> "");
+        Replica replica = new Replica(node, primaries, RecordCache.recent(), actor -> "");
         data = LaneData.of(
                 node, replica, new HintQuota(hintBytes), new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false));
         lane = new Lane(runtime, replica::commitStaged, failure -> {

@@ -46,7 +46,7 @@ class OwnershipChangeTest {
             engine,
             IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
     private boolean isPrimary = true;
-    private final Replica replica = new Replica(node, key -> isPrimary, RecordCache.last(), actor -> "");
+    private final Replica replica = new Replica(node, key -> isPrimary, RecordCache.recent(), actor -> "");
     private final LaneData data =
             LaneData.of(node, replica, new HintQuota(1 << 20), new PurgePolicy(60_000, true, 0, store -> false));
     private final Lane lane = new Lane(runtime, replica::commitStaged, failure -> {

@@ -35,16 +35,18 @@ public final class ApiMapper {
     public static Seen seen(Context context) {
         return context.isNone()
                 ? Seen.newBuilder().setBlind(true).build()
-                : Seen.newBuilder()
-                        .setContext(ByteString.copyFrom(context.toBytes()))
-                        .build();
+                : Seen.newBuilder().setContext(token(context)).build();
+    }
+
+    static ByteString token(Context context) {
+        return UnsafeByteOperations.unsafeWrap(SealingContext.tokenOf(context));
     }
 
     public static Context context(Seen seen) {
         switch (seen.getWhatCase()) {
             case CONTEXT -> {
                 if (!seen.getContext().isEmpty()) {
-                    return Context.ofBytes(seen.getContext().toByteArray());
+                    return SealingContext.of(seen.getContext().toByteArray());
                 }
             }
             case BLIND -> {
@@ -87,7 +89,7 @@ public final class ApiMapper {
 
     public static WriteResponse result(WriteResult result, long ring) {
         return WriteResponse.newBuilder()
-                .setContext(ByteString.copyFrom(result.context().toBytes()))
+                .setContext(token(result.context()))
                 .setSealingKey(
                         result.context() instanceof SealingContext sealing
                                 ? UnsafeByteOperations.unsafeWrap(sealing.sealingKey())
@@ -115,7 +117,7 @@ public final class ApiMapper {
 
     public static GetResponse siblings(Siblings read, long ring) {
         GetResponse.Builder response = GetResponse.newBuilder()
-                .setContext(UnsafeByteOperations.unsafeWrap(read.context().toBytes()))
+                .setContext(token(read.context()))
                 .setConverged(read.isConverged())
                 .setMayMissDelete(read.mayMissDelete())
                 .setLowWatermarkMillis(read.lowWatermarkMillis())
@@ -140,6 +142,8 @@ public final class ApiMapper {
         for (Value value : response.getValuesList()) {
             values.add(new Sibling(value.getData().asReadOnlyByteBuffer(), value.getExpiresAtMillis()));
         }
+        List<byte[]> tombstones = new ArrayList<>(response.getTombstoneMetadataCount());
+        response.getTombstoneMetadataList().forEach(metadata -> tombstones.add(metadata.toByteArray()));
         return new Siblings(
                 values,
                 SealingContext.of(
@@ -151,9 +155,7 @@ public final class ApiMapper {
                 response.getAnsweredList(),
                 TraceMapper.fromProto(response.getTrace()),
                 response.getLowWatermarkMillis(),
-                response.getTombstoneMetadataList().stream()
-                        .map(ByteString::toByteArray)
-                        .toList());
+                tombstones);
     }
 
     /** Encodes the CRDT state that a delete keeps in its tombstone. Empty bytes stand for none. */

@@ -1,10 +1,9 @@
 package io.dynamo.client.mapping;
 
-import com.google.protobuf.ByteString;
-import io.dynamo.api.Context;
 import io.dynamo.client.proto.BatchResponse;
 import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Head;
+import io.dynamo.spi.internal.SealingContext;
 import java.util.Optional;
 
 /**
@@ -20,7 +19,7 @@ public final class BatchMapper {
             return out.setRead(ApiMapper.siblings(read.get().read(), /* ring= */ 0))
                     .build();
         }
-        read.ifPresent(head -> out.setContext(ByteString.copyFrom(head.context().toBytes()))
+        read.ifPresent(head -> out.setContext(ApiMapper.token(head.context()))
                 .setHasRecord(head.hasRecord())
                 .setLowWatermarkMillis(head.lowWatermarkMillis()));
         return out.build();
@@ -34,7 +33,7 @@ public final class BatchMapper {
         return in.getContext().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Head(
-                        Context.ofBytes(in.getContext().toByteArray()),
+                        SealingContext.of(in.getContext().toByteArray()),
                         in.getHasRecord(),
                         in.getLowWatermarkMillis(),
                         /* read= */ null));

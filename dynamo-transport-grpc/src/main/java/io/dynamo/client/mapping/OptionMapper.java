@@ -44,10 +44,11 @@ public final class OptionMapper {
         return read.build();
     }
 
-    public static WriteOptions writeOptions(RequestOptions options, @Nullable Expiry expiry) {
+    public static WriteOptions writeOptions(RequestOptions options, @Nullable Expiry expiry, long sinceMillis) {
         WriteOptions.Builder write = WriteOptions.newBuilder()
                 .setTrace(options.trace())
                 .setRestored(options.restored())
+                .setSinceMillis(sinceMillis)
                 .setCoalescedCalls(options.coalescedCalls());
         ifSet(options.w(), write::setW);
         ifSet(options.pw(), write::setPw);

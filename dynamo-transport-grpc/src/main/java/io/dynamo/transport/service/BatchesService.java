@@ -63,7 +63,8 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
 
     private static Put toPut(PutRequest in) {
         WriteId id = ApiMapper.writeId(in.getName().getId());
-        return new Put(in.getKey(), KeyValueService.toWrite(in, options(in.getOptions()), id, Attempt.FIRST));
+        RequestOptions own = in.hasOptions() ? options(in.getOptions()) : RequestOptions.NONE;
+        return new Put(in.getKey(), KeyValueService.toWrite(in, own, id, Attempt.FIRST));
     }
 
     private static RequestOptions options(WriteOptions in) {

@@ -18,7 +18,10 @@ final class BatchBugs {
             named("a batch read accepts a stale replica", "getAll_repairsAStaleReplica_andReadsPastAStaleCoordinator")
                     .in("ReplicaRequestHandler", "expected.equals(", "expected.covers("),
             named("a batch read drops siblings", "getAll_ofManyKeys_sendsOnlyBatches_andReturnsWhatGetsDo")
-                    .in("BatchRead", "withValues ? own :", "withValues ? own.lastWriteOnly() :"),
+                    .in(
+                            "BatchRead",
+                            "addKey(key, list, own,",
+                            "addKey(key, list, withValues ? own.lastWriteOnly() : own,"),
             named("a batch creates a record that exists", "importOfRecords_keepsTheFieldsThatItsClassLacks")
                     .in("BatchWriter", "head.hasRecord()", "false"),
             named("a batch is acknowledged by one primary", "batch_withoutAQuorum_leavesTheOutcomeUnknown")

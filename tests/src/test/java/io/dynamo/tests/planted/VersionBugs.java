@@ -96,8 +96,8 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("ClockSkewTest", "memberThatIsDown_keepsItsVote"),
             PlantedBug.named("an expired winner uncovers the version that lost")
-                    .in("NodeByteStore", "read.set().lastWriteOnly()", """
-                        VersionSet.of(read.set().context(), read.set().versions().stream()
+                    .in("NodeByteStore", "set.lastWriteOnly()", """
+                        VersionSet.of(set.context(), set.versions().stream()
                                 .filter(one -> !one.isExpiredAt(node.runtime().wallMillis()))
                                 .toList()).lastWriteOnly()
                         """)

@@ -96,7 +96,7 @@ class CachedRecordsTest {
     }
 
     @Test
-    void memoryEngine_cachesOnlyTheLastRecord() {
+    void memoryEngine_cachesRecentReads_butOnlyTheLastWrite() {
         engine.isInMemory = true;
         replica = TestReplica.on(engine);
         arrives(written(1));
@@ -105,8 +105,14 @@ class CachedRecordsTest {
         replica.commitStaged();
 
         assertThat(replica.peek(OTHER)).isEqualTo(written(3));
+        assertThat(readsOf(this::asked)).isZero();
+
+        replica.merge(KEY, written(2), KEEPING, failure -> assertThat(failure).isNull());
+        replica.merge(OTHER, written(4), KEEPING, failure -> assertThat(failure).isNull());
+        replica.commitStaged();
+
         assertThat(readsOf(this::asked)).isEqualTo(1);
-        assertThat(replica.peek(KEY)).isEqualTo(written(1));
+        assertThat(replica.peek(KEY)).isEqualTo(written(1).merge(written(2)));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.dynamo.json.internal.jackson;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -84,7 +84,11 @@ final class DiscardedFields {
         }
         JsonTypeInfo typed = element.getAnnotation(JsonTypeInfo.class);
         return (typed != null && typed.defaultImpl() != JsonTypeInfo.class)
-                || Stream.of(JsonAnySetter.class, JsonIncludeProperties.class, JsonDeserialize.class, JsonUnwrapped.class)
+                || Stream.of(
+                                JsonAnySetter.class,
+                                JsonIncludeProperties.class,
+                                JsonDeserialize.class,
+                                JsonUnwrapped.class)
                         .anyMatch(element::isAnnotationPresent)
                 || Stream.of(element.getAnnotations())
                         .anyMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class));
@@ -122,13 +126,15 @@ final class DiscardedFields {
      * Returns the stored texts that the class replaces by another, whatever they are. It does so with a type name that
      * it reads as the {@code defaultImpl}. The parameters are those of {@link #find}.
      */
-    static List<String> replacedTexts(JsonNode stored, JsonNode known, Function<JsonNode, Optional<Set<String>>> reread) {
+    static List<String> replacedTexts(
+            JsonNode stored, JsonNode known, Function<JsonNode, Optional<Set<String>>> reread) {
         DiscardedFields found = new DiscardedFields(stored, reread);
         found.collect(stored, known);
         return passing(
                         found.replaced,
                         Lost::name,
-                        fields -> found.read(fields, (owner, field) -> owner.put(field.name, PROBE)).isPresent())
+                        fields -> found.read(fields, (owner, field) -> owner.put(field.name, PROBE))
+                                .isPresent())
                 .stream()
                 .map(field -> field.value.stringValue())
                 .toList();
