@@ -19,7 +19,8 @@ final class RecentRecords implements RecordCache {
 
     @Override
     public @Nullable StoredRecord get(StoredKey key) {
-        return key.equals(keys[slotOf(key)]) ? records[slotOf(key)] : null;
+        StoredRecord record = records[slotOf(key)];
+        return record != null && key.equals(keys[slotOf(key)]) ? record : null;
     }
 
     @Override

@@ -87,8 +87,12 @@ final class EntryArena {
                 && Arrays.equals(chunk, start, start + key.length, key, 0, key.length);
     }
 
-    /** Compares the key of an entry with another key. */
-    int compare(long address, byte[] key) {
+    /** Returns whether the key of an entry is in a range. Without an upper bound, {@code to} is null. */
+    boolean isInRange(long address, byte[] from, byte @Nullable [] to) {
+        return compare(address, from) >= 0 && (to == null || compare(address, to) < 0);
+    }
+
+    private int compare(long address, byte[] key) {
         return Arrays.compareUnsigned(
                 chunk(address), offset(address) + HEADER_BYTES, valueStart(address), key, 0, key.length);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,21 @@ final class PackedHashTable {
         return lengthBefore;
     }
 
+    /** Removes the keys of a range in one pass, and reports each with the length of its value. */
+    void removeRange(byte[] from, byte[] to, ObjIntConsumer<byte[]> removed) {
+        for (int slot = 0; slot < index.length; slot++) {
+            long address = index[slot] & ADDRESS_MASK;
+            if (isEntry(index[slot]) && entryArena.isInRange(address, from, to)) {
+                removed.accept(entryArena.key(address), entryArena.valueLength(address));
+                frozen = null;
+                index[slot] = REMOVED;
+                count--;
+                entryArena.release(address);
+            }
+        }
+        compactIfSparse();
+    }
+
     /** Returns a read-only snapshot, safe for any thread. */
     Frozen freeze() {
         if (frozen == null) {
@@ -102,7 +118,7 @@ final class PackedHashTable {
         Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
             List<Long> found = new ArrayList<>();
             for (long address : addresses) {
-                if (entryArena.compare(address, from) >= 0 && (to == null || entryArena.compare(address, to) < 0)) {
+                if (entryArena.isInRange(address, from, to)) {
                     found.add(address);
                 }
             }
@@ -190,12 +206,13 @@ final class PackedHashTable {
 
     private void release(long address) {
         entryArena.release(address);
-        if (entryArena.isSparse()) {
-            compact();
-        }
+        compactIfSparse();
     }
 
-    private void compact() {
+    private void compactIfSparse() {
+        if (!entryArena.isSparse()) {
+            return;
+        }
         PackedHashTable fresh = new PackedHashTable(count, entryArena.liveBytes());
         fresh.addAll(this);
         entryArena = fresh.entryArena;

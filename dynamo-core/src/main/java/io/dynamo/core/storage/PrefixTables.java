@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,15 +77,26 @@ final class PrefixTables {
         }
     }
 
+    /** Removes the keys of a range, and reports each with the length of its value. */
+    void removeRange(byte[] from, byte[] to, ObjIntConsumer<byte[]> removed) {
+        forEachTable(from, to, table -> table.removeRange(from, to, removed));
+    }
+
     /** Returns the current entries of a range. Without an upper bound, {@code to} is null. */
     Iterator<Map.Entry<byte[], byte[]>> range(byte[] from, byte @Nullable [] to) {
         List<PackedHashTable.Frozen> found = new ArrayList<>();
+        forEachTable(from, to, table -> table.freeze(from, to, found));
+        return new Range(found.iterator(), from, to);
+    }
+
+    /** Runs an action on each table that may have keys of a range, under its lock. */
+    private void forEachTable(byte[] from, byte @Nullable [] to, Consumer<RangeTables> action) {
         for (int prefix = prefix(from), last = lastPrefixBelow(to); prefix <= last; prefix++) {
             RangeTables table = find(prefix);
             if (table != null) {
                 ReentrantLock lock = lock(prefix);
                 try {
-                    table.freeze(from, to, found);
+                    action.accept(table);
                 } finally {
                     lock.unlock();
                 }
@@ -92,7 +105,6 @@ final class PrefixTables {
                 prefix |= FAN_OUT - 1;
             }
         }
-        return new Range(found.iterator(), from, to);
     }
 
     /** Iterates over snapshots of tables, one after the other. */

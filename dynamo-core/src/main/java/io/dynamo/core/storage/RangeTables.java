@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,23 +46,38 @@ final class RangeTables {
 
     /** Removes a key; returns the length of its value, or -1. */
     int remove(byte[] key) {
-        Map.Entry<byte[], PackedHashTable> table = tableOf(key);
-        int length = table.getValue().remove(key);
-        if (length >= 0 && table.getValue().count() <= tableEntriesMax / 4) {
-            mergeIfSmall(table, tables.higherEntry(table.getKey()));
-            mergeIfSmall(tables.lowerEntry(table.getKey()), tableOf(key));
+        int length = tableOf(key).getValue().remove(key);
+        if (length >= 0) {
+            mergeWithNeighbors(key);
         }
         return length;
     }
 
+    /** Removes the keys of a range, and reports each with the length of its value. */
+    void removeRange(byte[] from, byte[] to, ObjIntConsumer<byte[]> removed) {
+        NavigableMap<byte[], PackedHashTable> affected = overlapping(from, to);
+        affected.values().forEach(table -> table.removeRange(from, to, removed));
+        List.copyOf(affected.keySet()).forEach(this::mergeWithNeighbors);
+    }
+
     /** Adds snapshots of the tables that overlap a range, in order. Without an upper bound, {@code to} is null. */
     void freeze(byte[] from, byte @Nullable [] to, List<PackedHashTable.Frozen> snapshots) {
-        for (Map.Entry<byte[], PackedHashTable> table :
-                tables.tailMap(tableOf(from).getKey(), true).entrySet()) {
-            if (to != null && Arrays.compareUnsigned(table.getKey(), to) >= 0) {
-                return;
-            }
-            snapshots.add(table.getValue().freeze());
+        overlapping(from, to).values().forEach(table -> snapshots.add(table.freeze()));
+    }
+
+    private NavigableMap<byte[], PackedHashTable> overlapping(byte[] from, byte @Nullable [] to) {
+        byte[] first = tableOf(from).getKey();
+        if (to == null) {
+            return tables.tailMap(first, true);
+        }
+        return tables.subMap(first, true, Arrays.compareUnsigned(first, to) < 0 ? to : first, false);
+    }
+
+    private void mergeWithNeighbors(byte[] key) {
+        Map.Entry<byte[], PackedHashTable> table = tableOf(key);
+        if (table.getValue().count() <= tableEntriesMax / 4) {
+            mergeIfSmall(table, tables.higherEntry(table.getKey()));
+            mergeIfSmall(tables.lowerEntry(table.getKey()), tableOf(key));
         }
     }
 

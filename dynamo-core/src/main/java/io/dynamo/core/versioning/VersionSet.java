@@ -515,8 +515,10 @@ public final class VersionSet {
             return false;
         }
         for (int i = 0; i < versions.length; i++) {
-            if (!versions[i].dot().equals(others.get(i).dot())
-                    || Version.PRECEDENCE.compare(versions[i], others.get(i)) != 0) {
+            Version other = others.get(i);
+            if (versions[i] != other
+                    && !(versions[i].dot().equals(other.dot())
+                            && Version.PRECEDENCE.compare(versions[i], other) == 0)) {
                 return false;
             }
         }

@@ -44,6 +44,15 @@ class RangeTablesTest {
                     List<PackedHashTable.Frozen> snapshots = freeze(changing, from, to);
                     var expected = List.copyOf(new TreeMap<>(model.subMap(from, to)).entrySet());
                     checks.add(() -> assertThat(read(snapshots, from, to)).isEqualTo(expected));
+                    if (random.nextInt(4) == 0) {
+                        Map<String, Integer> removed = new TreeMap<>();
+                        changing.removeRange(
+                                bytes(from), bytes(to), (gone, length) -> removed.put(new String(gone, UTF_8), length));
+                        assertThat(removed.keySet())
+                                .isEqualTo(model.subMap(from, to).keySet());
+                        removed.forEach(
+                                (gone, length) -> assertThat(model.remove(gone)).hasSize(length));
+                    }
                 }
             }
             checks.forEach(Runnable::run);
@@ -74,6 +83,17 @@ class RangeTablesTest {
         for (int i = 0; i < 5_000; i++) {
             tables.remove(bytes("store-" + i));
         }
+        assertThat(freeze(tables, "", "~")).hasSize(1);
+    }
+
+    @Test
+    void removedRange_leavesNoTablesBehind() {
+        for (int i = 0; i < 5_000; i++) {
+            tables.put(bytes("store-" + i), bytes("v"));
+        }
+
+        tables.removeRange(bytes("store-"), bytes("store."), (key, length) -> {});
+
         assertThat(freeze(tables, "", "~")).hasSize(1);
     }
 
