@@ -189,7 +189,9 @@ public final class Jackson {
         if (node instanceof POJONode pojo && pojo.getPojo() instanceof RawValue raw) {
             return (String) raw.rawValue();
         }
-        return node.isIntegralNumber() || node.isBoolean() ? node.asString() : MAPPER.writeValueAsString(node);
+        return node.isIntegralNumber() || node.isBigDecimal() || node.isBoolean()
+                ? node.asString()
+                : MAPPER.writeValueAsString(node);
     }
 
     /** Compares two values without serializing their objects and arrays. */

@@ -298,13 +298,15 @@ final class Differ {
     private Difference visitSet(JavaType type, @Nullable StoredNode stored, @Nullable Snapshot seen, Snapshot wanted) {
         @Nullable Object[] old = seen == null ? NO_STATES : seen.parts;
         Matching matching = new Matching(old, /* alreadyFound= */ 0);
-        List<Added> added = new ArrayList<>();
-        ArrayNode after = Jackson.NODES.arrayNode();
+        int expected = Math.max(1, wanted.parts.length - old.length);
+        List<Added> added = new ArrayList<>(expected);
+        ArrayNode after = Jackson.NODES.arrayNode(expected);
+        Difference noValue = Difference.none(null);
         for (Object element : wanted.parts) {
             if (seen == null
                     || matching.find(element, index -> comparison.isSame(old[index], element)) == Matching.NONE) {
                 WholeValues.Converted value = wholeValues.convert(type.getContentType(), element);
-                added.add(new Added(Jackson.text(value.json()), value.copy(), Difference.none(null)));
+                added.add(new Added(Jackson.text(value.json()), value.copy(), noValue));
             }
         }
         Collection<@Nullable Object> copy = type.hasRawClass(Set.class)

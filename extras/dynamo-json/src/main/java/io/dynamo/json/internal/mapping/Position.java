@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Position implements Comparable<Position> {
     private static final String PREFIX = "@";
 
+    private static final int TYPICAL_CHARS = 24;
     private static final int RADIX = 36;
     private static final long STEP = 1_024;
     private static final int LEVELS_MAX = 16;
@@ -150,7 +151,7 @@ final class Position implements Comparable<Position> {
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder(PREFIX);
+        StringBuilder text = new StringBuilder(TYPICAL_CHARS).append(PREFIX);
         for (int i = 0; i < levels.length; i++) {
             text.append(i == 0 ? "" : ".").append(Long.toString(levels[i], RADIX));
         }

@@ -322,8 +322,13 @@ sealed interface Shape {
             }
             if (edit.isPartial(after)) {
                 edit.removedFrom(after).forEach(edit::remove);
-                after.forEach(added -> edit.set(stored.child(Jackson.text(added)), StoredForm.ELEMENT));
+                addAll(edit, stored, after);
                 return edit.renewIfAdded(stored, !after.isEmpty());
+            }
+            if (edit.isChecked && !stored.hasValue() && !after.isEmpty()) {
+                edit.set(stored, StoredForm.SET);
+                addAll(edit, stored, after);
+                return true;
             }
             if (!edit.isRepair && before.isArray() && Jackson.hasSameText(before, after)) {
                 edit.keepAsDefault(stored, StoredForm.SET);
@@ -364,6 +369,10 @@ sealed interface Shape {
                 edit.set(stored.child(text), StoredForm.ELEMENT);
             }
             return isNew || edit.renewIfAdded(stored, !wanted.isEmpty());
+        }
+
+        private static void addAll(Edit edit, StoredNode stored, JsonNode elements) {
+            elements.forEach(added -> edit.set(stored.child(Jackson.text(added)), StoredForm.ELEMENT));
         }
 
         private static Set<String> texts(JsonNode elements, Function<String, String> normalize) {
