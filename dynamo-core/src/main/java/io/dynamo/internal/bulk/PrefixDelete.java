@@ -3,14 +3,11 @@ package io.dynamo.internal.bulk;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
-import io.dynamo.api.QuorumException;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
-import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.StoreQuorum;
-import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
@@ -39,8 +36,7 @@ import java.util.function.Supplier;
  * with the next page. The first failure ends the call, so it holds one page at most.
  *
  * <p>A key that the scan misses would survive unnoticed. So the scan reads enough primary replicas to overlap every
- * write quorum. A sloppy quorum may consist of any W members, so the call also fails if that many do not answer
- * before or after the scan. It asks them, because the failure detector takes seconds to notice a network partition.
+ * write quorum, and the call checks the {@link Reachability} of the members before and after it.
  *
  * <p>An instance runs once, on one thread at a time.
  */
@@ -189,7 +185,9 @@ public final class PrefixDelete {
         RequestOptions asking = RequestOptions.of(Verb.SCAN, Option.timeout(limit));
         return new Call<>(
                 new Operation<>(store.environment(), store.bytes(), store.name(), Verb.SCAN, prefix, asking),
-                () -> Step.await(statusWithin(limit), now -> new Step.Done<>(checkReachable(now))));
+                () -> Step.await(
+                        statusWithin(limit),
+                        now -> new Step.Done<>(Reachability.check(now, "deleteAll", store.name()))));
     }
 
     /** A status is shared with other calls, and has no deadline of its own. */
@@ -203,28 +201,6 @@ public final class PrefixDelete {
                                 "deleteAll " + store.name() + ": no node has reported which members are reachable")));
         var _ = answer.whenComplete((_, _) -> timer.cancel());
         return answer;
-    }
-
-    private Membership checkReachable(ClusterStatus answers) {
-        Membership now = MembershipMapper.toMembership(answers.getMembership());
-        List<String> unresponsive = answers.getUnresponsiveList();
-        List<String> down = now.members().stream()
-                .filter(member ->
-                        unresponsive.contains(member.id()) && !member.address().isEmpty())
-                .map(Member::id)
-                .toList();
-        int w = now.quorum(store.name()).w();
-        if (down.size() >= w) {
-            int members = now.members().size();
-            throw new QuorumException(
-                    "deleteAll " + store.name() + " (unreachable, and may hold keys: " + String.join(", ", down) + ")",
-                    Outcome.NOT_APPLIED,
-                    members - w + 1,
-                    members - down.size(),
-                    List.of(),
-                    /* writeId= */ null);
-        }
-        return now;
     }
 
     private static Call<Page<Scanned>> read(Pages<Scanned> pages, byte[] position) {

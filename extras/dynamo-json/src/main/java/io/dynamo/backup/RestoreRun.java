@@ -20,6 +20,7 @@ import io.dynamo.backup.Restore.Summary;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.bulk.Bulk.Task;
 import io.dynamo.internal.bulk.PatientLoad;
+import io.dynamo.internal.bulk.Reachability;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.DocumentStores;
 import io.dynamo.internal.store.Stores;
@@ -542,6 +543,7 @@ final class RestoreRun {
         }
         long[] kept = inFile.build().sorted().toArray();
         for (Map.Entry<String, TypedStore<byte[]>> target : targets.entrySet()) {
+            awaitWriteQuorums(target.getKey());
             try (Stream<String> keys = listKeys(target.getValue(), readQuorum(target.getKey()))) {
                 Iterator<String> listed = keys.iterator();
                 restoreAll(() -> {
@@ -555,8 +557,24 @@ final class RestoreRun {
                     }
                     return null;
                 });
+                var _ = Reachability.check(pace.status(), "listing", targetName(target.getKey()));
             } catch (QuorumException | OverloadedException | IllegalArgumentException e) { // or N was lowered
                 throw stoppedException("while it listed the keys", e);
+            }
+        }
+    }
+
+    private void awaitWriteQuorums(String name) throws IOException {
+        while (true) {
+            try {
+                var _ = Reachability.check(pace.status(), "listing", targetName(name));
+                pace.recordSuccess();
+                return;
+            } catch (DynamoException e) {
+                reportWaiting();
+                if (!pace.isTransient(e) || !pace.awaitRetry()) {
+                    throw stoppedException("before it listed the keys", e);
+                }
             }
         }
     }
