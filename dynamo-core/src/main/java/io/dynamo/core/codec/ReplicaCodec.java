@@ -229,8 +229,10 @@ final class ReplicaCodec {
     }
 
     private static Wire.GetReplicaRequest.Builder encode(GetReplicaRequest get) {
-        Wire.GetReplicaRequest.Builder out =
-                Wire.GetReplicaRequest.newBuilder().setStore(get.store()).setKey(wrap(get.key()));
+        Wire.GetReplicaRequest.Builder out = Wire.GetReplicaRequest.newBuilder()
+                .setStore(get.store())
+                .setKey(wrap(get.key()))
+                .setIsForMajority(get.isForMajority());
         get.retried()
                 .ifPresent(
                         id -> out.setIsRetry(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
@@ -243,7 +245,8 @@ final class ReplicaCodec {
                 in.getStore(),
                 in.getKey().toByteArray(),
                 in.getIsRetry() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
-                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.decodeDigest(in.getKnown())));
+                in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.decodeDigest(in.getKnown())),
+                in.getIsForMajority());
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {

@@ -157,6 +157,11 @@ final class ReplicaRequestHandler {
         if (rejectIfRecovering(caller, key.partition())) {
             return;
         }
+        String risk = request.isForMajority() ? primaries.snapshotRisk(key) : "";
+        if (!risk.isEmpty()) {
+            caller.reject(Rejection.Reason.RECOVERING, risk);
+            return;
+        }
         Runnable emitServed = servedEventEmitter(caller, key);
         replica.read(key, (set, failure) -> {
             if (set != null) {

@@ -74,6 +74,21 @@ public final class ReplicaLookup implements OwnedKeys {
         return primaries;
     }
 
+    /**
+     * Returns why this node may lack a write of a key that it has acknowledged; empty if it has them all. A node cannot
+     * tell that it was started on a snapshot, and only the primary that shares the write may know (ADR 0077).
+     */
+    public String snapshotRisk(StoredKey key) {
+        RoutingTable table = routing.get();
+        return Stream.of(table.preferenceList(key.partition()))
+                .limit(table.quorum(key.store()).n())
+                .filter(primary -> !primary.isSelf() && !primary.isRemoved() && !primary.hasAcceptedUs())
+                .findFirst()
+                .map(primary -> "it has not reached node " + primary.id() + " since it started, so its data may be an"
+                        + " old copy: start or remove that node")
+                .orElse("");
+    }
+
     private static void addFirstN(List<Peer> primaries, Peer[] list, int n) {
         for (int rank = 0; rank < n && rank < list.length; rank++) {
             if (!primaries.contains(list[rank])) {

@@ -24,14 +24,17 @@ public final class ReplicaProtocol {
      * @param retried the id of a retried write; empty for a plain read. The coordinator asks whether a version was
      *     already created for that write, so that it does not create a second one
      * @param known the digest of the versions that the coordinator already has, which the replica need not send
+     * @param isForMajority whether the read relies on each replica to have all writes that it has acknowledged, as that
+     *     of a claim does
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record GetReplicaRequest(String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known)
+    public record GetReplicaRequest(
+            String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known, boolean isForMajority)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */
         public GetReplicaRequest(String store, byte[] key) {
-            this(store, key, Optional.empty(), Optional.empty());
+            this(store, key, Optional.empty(), Optional.empty(), /* isForMajority= */ false);
         }
     }
 

@@ -182,6 +182,7 @@ class MessageCodecTest {
         List.of(ReadSamples.ofKeys(), ofClusterStates(), ofMoves()).forEach(samples::addAll);
         addAdministration(samples);
         samples.addAll(ReadSamples.ofGroups());
+        samples.add(ReadSamples.ofAClaim());
         return samples;
     }
 

@@ -24,10 +24,10 @@ final class ReadSamples {
 
     static List<Message> ofKeys() {
         return List.of(
-                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty()),
+                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty(), false),
                 new GetReplicaResponse(SET, Optional.of(DOT), false),
                 new PollKeyRequest("carts", KEY, SEEN),
-                new GetReplicaRequest("carts", KEY, empty(), Optional.of(new Digest(1, 2))),
+                new GetReplicaRequest("carts", KEY, empty(), Optional.of(new Digest(1, 2)), false),
                 new GetReplicaResponse(VersionSet.EMPTY, empty(), true));
     }
 
@@ -36,5 +36,9 @@ final class ReadSamples {
                 new PollGroupRequest("carts", KEY, 4),
                 new GroupChangesResponse(5, true, List.of()),
                 new GroupChangesResponse(6, false, List.of(new GroupChangesResponse.Change("{a}1", SEEN, 77))));
+    }
+
+    static Message ofAClaim() {
+        return new GetReplicaRequest("names", KEY, empty(), empty(), /* isForMajority= */ true);
     }
 }

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dynamo.api.Claims;
+import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.Reconciler;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
@@ -17,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a claim survives the faults of a minority of its replicas, and of its readers. */
 class ClaimsUnderFaultsSimTest {
@@ -32,12 +37,13 @@ class ClaimsUnderFaultsSimTest {
         return Claims.open(cluster.open(node), "names");
     }
 
-    /** Starts three nodes, and claims all keys while node a is cut off. */
+    /** Starts three nodes, cuts node a off, takes a snapshot of node b, and claims all keys. */
     private void claimWithoutA(DynamoConfig config, Option... options) {
         cluster = SimulatedCluster.start(1, 3, config);
         assertThat(at("a").claim("first", "one")).isTrue();
         cluster.settle();
         cluster.isolate("a");
+        cluster.snapshotDisk("b");
         KEYS.forEach(key -> assertThat(at("b").claim(key, "one", options)).isTrue());
     }
 
@@ -48,12 +54,63 @@ class ClaimsUnderFaultsSimTest {
                 Option.durable(0));
 
         cluster.crash("b");
+        cluster.restart("b");
         cluster.reconnectAll();
         cluster.isolate("c");
-        cluster.restart("b");
         cluster.run(Duration.ofSeconds(2));
 
         assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void replicaOnASnapshot_isNoPartOfAMajority_whileOnlyAnUnreachableOneCanTell(String coordinator) {
+        claimWithoutA(CONFIG);
+        cluster.run(Duration.ofSeconds(2));
+        cluster.restoreDisk("b");
+        cluster.reconnectAll();
+        cluster.isolate("c");
+        cluster.restart("b");
+        cluster.run(Duration.ofSeconds(15));
+
+        assertThatExceptionOfType(QuorumException.class)
+                .isThrownBy(() -> at(coordinator).claim("key-0", "two"))
+                .withMessageContaining("has not reached node c since it started");
+        cluster.open(coordinator)
+                .store("notes", Codec.utf8(), Reconciler.siblings())
+                .put("others", "still work");
+        cluster.reconnectAll();
+        assertThat(KEYS).noneMatch(key -> at(coordinator).claim(key, "two"));
+    }
+
+    @Test
+    void rollingRestart_failsNoCall() {
+        cluster = SimulatedCluster.start(1, 3, CONFIG);
+        at("a").claim("key", "one");
+        for (String node : List.of("a", "b", "c", "a")) {
+            cluster.stop(node);
+            assertThat(at(node.equals("a") ? "b" : "a").claim("key", "two")).isFalse();
+            cluster.restart(node);
+            assertThat(at(node).owner("key")).contains("one");
+            cluster.settle();
+        }
+    }
+
+    @Test
+    void removingTheUnreachableReplica_letsARestartedOneCountAgain() {
+        cluster = SimulatedCluster.start(1, 3, CONFIG);
+        at("a").claim("key", "one");
+        cluster.settle();
+        cluster.crash("c");
+        cluster.stop("b");
+        cluster.restart("b");
+        cluster.run(Duration.ofSeconds(15));
+        assertThatExceptionOfType(QuorumException.class).isThrownBy(() -> at("a").owner("key"));
+
+        cluster.await(
+                cluster.open("a").admin().change(MembershipChange.remove("c").forced()), LIMIT);
+
+        assertThat(at("a").owner("key")).contains("one");
     }
 
     @Test
