@@ -268,6 +268,14 @@ class LenientClassTest {
                 .isEqualTo("{'payment':{'cents':5,'kind':'cash'},'reminders':0}");
     }
 
+    @Test
+    void unknownTypeName_mayAlsoNameAnUnknownField() {
+        String stored = "{'payment':{'card':{'last':'42'},'cents':5,'kind':'card'},'reminders':0}";
+
+        assertThat(update(Bill.class, stored, bill -> bill.reminders++))
+                .isEqualTo("{'payment':{'card':{'last':'42'},'cents':5,'kind':'card'},'reminders':1}");
+    }
+
     @JsonIgnoreType
     static class Secret {}
 

@@ -55,13 +55,17 @@ public final class UnknownFields {
      * What one read has met.
      *
      * @param fields the unknown fields, with their classes
-     * @param constants the texts of the unknown enum constants
+     * @param constants the texts of the unknown enum constants and type names
+     * @param mayBeKeys those of the enum constants, which may also occur as the keys of a map
      * @param forms how often each constant was read from each unknown text, or from its own name (the empty text)
      */
     private record Found(
-            Set<Map.Entry<Class<?>, String>> fields, Set<String> constants, Map<Object, Map<String, Integer>> forms) {
+            Set<Map.Entry<Class<?>, String>> fields,
+            Set<String> constants,
+            Set<String> mayBeKeys,
+            Map<Object, Map<String, Integer>> forms) {
         Found() {
-            this(new HashSet<>(0), new HashSet<>(0), new HashMap<>(0));
+            this(new HashSet<>(0), new HashSet<>(0), new HashSet<>(0), new HashMap<>(0));
         }
 
         boolean isEmpty() {
@@ -76,6 +80,7 @@ public final class UnknownFields {
     private final String field;
     private final Set<String> names = new TreeSet<>();
     private final Set<String> constants;
+    private final Set<String> mayBeKeys;
     /** The names that a class writes, but does not read. */
     private final Set<String> readOnly;
     /** The names that an object has passed on to one of another class. */
@@ -91,6 +96,7 @@ public final class UnknownFields {
         this.field = field;
         this.readOnly = readOnly;
         this.constants = found.constants;
+        this.mayBeKeys = found.mayBeKeys;
         names.addAll(found.names());
     }
 
@@ -107,6 +113,7 @@ public final class UnknownFields {
         if (context.getAttribute(Found.class) instanceof Found found) {
             if (unknownText != null) {
                 found.constants.add(unknownText);
+                found.mayBeKeys.add(unknownText);
             }
             if (value != null) {
                 found.forms
@@ -347,7 +354,7 @@ public final class UnknownFields {
                     object.set(name, member); // read-only: the class writes it, but has not read it
                 } else if (known.has(name) && object.has(name)) {
                     object.set(name, merge(member, known.get(name), object.get(name)));
-                } else if (!known.has(name) && constants.contains(name)) {
+                } else if (!known.has(name) && mayBeKeys.contains(name)) {
                     throw refusal(); // a map key, which the class knows under another name
                 } else if (!known.has(name)
                         && (names.contains(name) || isUnknownConstant(member, known.path(name)))
@@ -436,7 +443,7 @@ public final class UnknownFields {
         return !member.isNull()
                 && (knownOwner.has(name)
                         ? readOnly.contains(name) && !member.equals(knownOwner.get(name))
-                        : names.contains(name) || constants.contains(name));
+                        : names.contains(name) || mayBeKeys.contains(name));
     }
 
     private boolean isUnknownConstant(JsonNode stored, JsonNode known) {
