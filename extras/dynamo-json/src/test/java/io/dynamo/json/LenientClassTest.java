@@ -253,6 +253,38 @@ class LenientClassTest {
     @JsonTypeName("other")
     record OtherPayment(int cents) implements Payment {}
 
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_ARRAY, defaultImpl = OtherListed.class)
+    @JsonSubTypes(@JsonSubTypes.Type(OtherListed.class))
+    interface InArray {}
+
+    @JsonTypeInfo(
+            use = JsonTypeInfo.Id.NAME,
+            include = JsonTypeInfo.As.WRAPPER_OBJECT,
+            defaultImpl = OtherWrapped.class)
+    @JsonSubTypes(@JsonSubTypes.Type(OtherWrapped.class))
+    interface InObject {}
+
+    @JsonTypeName("other")
+    record OtherListed(int cents) implements InArray {}
+
+    @JsonTypeName("other")
+    record OtherWrapped(int cents) implements InObject {}
+
+    @Test
+    void unknownTypeNameInAWrapper_isKept_orRefusesTheUpdate() {
+        record Listed(InArray payment, int reminders) {}
+        record Wrapped(InObject payment, int reminders) {}
+
+        assertThat(replace(Listed.class, "{'payment':['card',{'cents':5}]}", old -> new Listed(old.payment, 1)))
+                .isEqualTo("{'payment':['card',{'cents':5}],'reminders':1}");
+        assertThatIllegalStateException()
+                .isThrownBy(() ->
+                        replace(Wrapped.class, "{'payment':{'card':{'cents':5}}}", old -> new Wrapped(old.payment, 1)))
+                .withMessageContaining("nothing is stored");
+        assertThat(replace(Wrapped.class, "{'payment':{'other':{'cents':5}}}", old -> new Wrapped(old.payment, 1)))
+                .isEqualTo("{'payment':{'other':{'cents':5}},'reminders':1}");
+    }
+
     static class Bill {
         int reminders;
         Payment payment;

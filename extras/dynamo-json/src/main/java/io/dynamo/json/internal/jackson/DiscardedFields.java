@@ -35,7 +35,7 @@ import tools.jackson.databind.util.RawValue;
  */
 final class DiscardedFields {
     /** Starts the name of a made-up field. */
-    private static final String PROBE = "\0probe";
+    static final String PROBE = "\0probe";
 
     /**
      * Names the stored objects that are probably of one class, and are tested together.
@@ -50,7 +50,7 @@ final class DiscardedFields {
 
     private final Map<Form, Integer> forms = new LinkedHashMap<>();
     private final List<Lost> lost = new ArrayList<>();
-    private final List<Lost> replaced = new ArrayList<>();
+
     private final JsonNode stored;
     private final Function<JsonNode, Optional<Set<String>>> reread;
 
@@ -122,24 +122,6 @@ final class DiscardedFields {
         return discarded;
     }
 
-    /**
-     * Returns the stored texts that the class replaces by another, whatever they are. It does so with a type name that
-     * it reads as the {@code defaultImpl}. The parameters are those of {@link #find}.
-     */
-    static List<String> replacedTexts(
-            JsonNode stored, JsonNode known, Function<JsonNode, Optional<Set<String>>> reread) {
-        DiscardedFields found = new DiscardedFields(stored, reread);
-        found.collect(stored, known);
-        return passing(
-                        found.replaced,
-                        Lost::name,
-                        fields -> found.read(fields, (owner, field) -> owner.put(field.name, PROBE))
-                                .isPresent())
-                .stream()
-                .map(field -> field.value.stringValue())
-                .toList();
-    }
-
     private void collect(JsonNode part, JsonNode known) {
         if (part.isArray()) {
             IntStream.range(0, part.size()).forEach(i -> collect(part.get(i), known.path(i)));
@@ -149,8 +131,6 @@ final class DiscardedFields {
                 collect(member, known.path(name));
                 if (!known.has(name) && !member.isNull()) {
                     names.add(name);
-                } else if (member.isString() && known.path(name).isString() && !member.equals(known.get(name))) {
-                    replaced.add(new Lost(object, name, member, /* form= */ -1));
                 }
             });
             if (!names.isEmpty()) {

@@ -56,7 +56,7 @@ public final class UnknownFields {
      *
      * @param fields the unknown fields, with their classes
      * @param constants the texts of the unknown enum constants and type names
-     * @param mayBeKeys those of the enum constants, which may also occur as the keys of a map
+     * @param mayBeKeys those that may also occur as the keys of a map, or of a wrapper object
      * @param forms how often each constant was read from each unknown text, or from its own name (the empty text)
      */
     private record Found(
@@ -296,7 +296,13 @@ public final class UnknownFields {
             JsonNode known = written(mapper, type, value);
             JsonNode stored = parse(mapper, json);
             Function<JsonNode, Optional<Set<String>>> reread = altered -> reread(mapper, type, altered, json, known);
-            found.constants.addAll(DiscardedFields.replacedTexts(stored, known, reread));
+            for (var name : UnknownTypeNames.find(
+                    stored, known, altered -> reread.apply(altered).isPresent())) {
+                found.constants.add(name.text());
+                if (name.isKey()) {
+                    found.mayBeKeys.add(name.text());
+                }
+            }
             Map<String, Set<Set<String>>> discarded = DiscardedFields.find(stored, known, reread);
             parts.withRemovedFields().forEach(owner -> dropRemoved(mapper, owner, discarded));
             discarded.keySet().forEach(name -> found.fields.add(Map.entry(Object.class, name)));
