@@ -59,6 +59,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -543,37 +544,46 @@ final class RestoreRun {
         }
         long[] kept = inFile.build().sorted().toArray();
         for (Map.Entry<String, TypedStore<byte[]>> target : targets.entrySet()) {
-            awaitWriteQuorums(target.getKey());
-            try (Stream<String> keys = listKeys(target.getValue(), readQuorum(target.getKey()))) {
-                Iterator<String> listed = keys.iterator();
-                restoreAll(() -> {
-                    while (listed.hasNext()) {
-                        Pace.stopIfInterrupted();
-                        String found = listed.next();
-                        long hash = hash(digest, target.getKey(), found);
-                        if (Math.floorMod(hash, slices) == slice && Arrays.binarySearch(kept, hash) < 0) {
-                            return new SavedKey(target.getKey(), found, List.of()); // no values means delete
-                        }
-                    }
-                    return null;
+            var _ = awaitWriteQuorums(target.getKey());
+            // A listing may have missed keys if members were unreachable at its end. A dry run would count keys twice.
+            do {
+                deleteListedKeys(target.getKey(), target.getValue(), found -> {
+                    long hash = hash(digest, target.getKey(), found);
+                    return Math.floorMod(hash, slices) == slice && Arrays.binarySearch(kept, hash) < 0;
                 });
-                var _ = Reachability.check(pace.status(), "listing", targetName(target.getKey()));
-            } catch (QuorumException | OverloadedException | IllegalArgumentException e) { // or N was lowered
-                throw stoppedException("while it listed the keys", e);
-            }
+            } while (!isDryRun && awaitWriteQuorums(target.getKey()));
         }
     }
 
-    private void awaitWriteQuorums(String name) throws IOException {
-        while (true) {
+    private void deleteListedKeys(String name, Store<byte[]> target, Predicate<String> isSurplus) throws IOException {
+        try (Stream<String> keys = listKeys(target, readQuorum(name))) {
+            Iterator<String> listed = keys.iterator();
+            restoreAll(() -> {
+                while (listed.hasNext()) {
+                    Pace.stopIfInterrupted();
+                    String found = listed.next();
+                    if (isSurplus.test(found)) {
+                        return new SavedKey(name, found, List.of()); // no values means delete
+                    }
+                }
+                return null;
+            });
+        } catch (QuorumException | OverloadedException | IllegalArgumentException e) { // or N was lowered
+            throw stoppedException("while it listed the keys", e);
+        }
+    }
+
+    /** Waits until a listing can find every key. Returns whether it had to wait. */
+    private boolean awaitWriteQuorums(String name) throws IOException {
+        for (boolean hasWaited = false; ; hasWaited = true) {
             try {
                 var _ = Reachability.check(pace.status(), "listing", targetName(name));
                 pace.recordSuccess();
-                return;
+                return hasWaited;
             } catch (DynamoException e) {
                 reportWaiting();
                 if (!pace.isTransient(e) || !pace.awaitRetry()) {
-                    throw stoppedException("before it listed the keys", e);
+                    throw stoppedException("while it listed the keys", e);
                 }
             }
         }

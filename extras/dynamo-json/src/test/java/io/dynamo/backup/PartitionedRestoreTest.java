@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,6 +64,36 @@ class PartitionedRestoreTest {
         cluster.run(Duration.ofSeconds(2));
         restore.into(node);
         cluster.settle();
+        assertThat(notes(node.id()).keys()).containsExactly("{x}saved");
+    }
+
+    @Test
+    void partitionThatHealsAfterTheListing_repeatsIt(@TempDir Path directory) throws IOException {
+        List<String> nodes =
+                NodeInspector.of(cluster.open("a")).place("notes", "{x}1").preferenceList();
+        DynamoNode node = cluster.open(nodes.get(1));
+        Path file = directory.resolve("backup.jsonl.gz");
+        notes(node.id()).put("{x}saved", new byte[1]);
+        Backup.of(node).prefix("{x}").writeTo(file);
+        notes(node.id()).put("{x}listed", new byte[1]);
+        cluster.settle();
+        AtomicBoolean hasBegun = new AtomicBoolean();
+
+        Restore.from(file)
+                .store("notes")
+                .exact()
+                .onProgress(progress -> {
+                    // The second key is the one that the listing has found.
+                    if (progress.done() == 2 && !hasBegun.getAndSet(true)) {
+                        cluster.isolate(nodes.get(0), nodes.get(3));
+                        notes(nodes.get(0)).put("{x}later", new byte[1]);
+                        cluster.after(Duration.ofSeconds(10), cluster::reconnectAll);
+                    }
+                })
+                .into(node);
+
+        cluster.settle();
+        assertThat(hasBegun).isTrue();
         assertThat(notes(node.id()).keys()).containsExactly("{x}saved");
     }
 }
