@@ -83,6 +83,7 @@ final class Consequences {
                         + " continue as a second cluster (split brain)");
             }
             storesByN(before.readPlacement()).forEach(this::addLastCopies);
+            storesByN(before.readPlacement()).forEach(this::addLostMajorities);
             storesByN(after.latestPlacement()).forEach(this::addTooFewMembers);
             addFullMembers();
         }
@@ -147,6 +148,32 @@ final class Consequences {
                     + " are down or have lost data (" + stores + ")");
         }
         lostPartitionSet.or(gone);
+    }
+
+    /** Reports partitions that keep a copy, but whose recovering primaries wait for writes that it may lack. */
+    private void addLostMajorities(int n, String stores) {
+        Placement current = before.readPlacement();
+        int atRisk = 0;
+        Set<String> recovering = new TreeSet<>();
+        for (int partition = 0; partition < current.partitions(); partition++) {
+            List<String> primaries = Moves.primaries(current, partition, n);
+            List<String> survivors =
+                    primaries.stream().filter(id -> !removed.contains(id)).toList();
+            List<String> waiting =
+                    survivors.stream().filter(survey.recovering()::contains).toList();
+            if (survivors.size() < primaries.size()
+                    && !waiting.isEmpty()
+                    && 2 * (survivors.size() - waiting.size()) < primaries.size()
+                    && survivors.stream().anyMatch(this::hasItsData)) {
+                atRisk++;
+                recovering.addAll(waiting);
+            }
+        }
+        if (atRisk > 0) {
+            sentences.add(atRisk + " of " + current.partitions() + " partitions may lose writes and claims that only "
+                    + removed + " still have, because their replicas " + recovering + " have lost data (" + stores
+                    + "): start " + removed + " instead, if you can");
+        }
     }
 
     private boolean hasItsData(String id) {

@@ -129,6 +129,27 @@ class ClaimsUnderFaultsSimTest {
     }
 
     @Test
+    void removingTheLastHolder_whileTheOtherRecovers_isRefused() {
+        cluster = SimulatedCluster.start(1, 5, CONFIG);
+        cluster.isolate("c");
+        cluster.run(Duration.ofSeconds(5));
+        KEYS.forEach(key -> at("b").claim(key, "one"));
+        cluster.crash("a");
+        cluster.wipe("b");
+        cluster.reconnectAll();
+        cluster.boot("b");
+        cluster.run(Duration.ofSeconds(20));
+
+        var plan = cluster.await(cluster.open("d").admin().plan(MembershipChange.remove("a")), LIMIT);
+
+        assertThat(plan.consequences())
+                .anyMatch(text -> text.contains("writes and claims") && text.contains("[b] have lost data"));
+        cluster.restart("a");
+        cluster.settle();
+        assertThat(KEYS).noneMatch(key -> at("c").claim(key, "two"));
+    }
+
+    @Test
     void loweringN_keepsTheClaimsThatTheRemainingReplicaHasMissed() {
         claimWithoutA(CONFIG.with("anti-entropy.interval", "1d"));
         // The lost disk takes the list of missed writes with it.
