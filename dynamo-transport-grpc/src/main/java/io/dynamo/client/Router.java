@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +53,7 @@ final class Router {
     /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. Not thread-safe. */
     Function<String, Route> batchRoutes(String store, boolean takesTurns) {
         ClientRing known = ring.currentRing();
-        Map<List<Address>, Route> routes = new IdentityHashMap<>();
+        IdentityHashMap<List<Address>, Route> routes = new IdentityHashMap<>();
         MessageDigest md5 = Hashes.md5();
         return key -> routes.computeIfAbsent(
                 followsRing ? known.preferenceList(key, md5) : known.members(), _ -> route(store, key, takesTurns));
