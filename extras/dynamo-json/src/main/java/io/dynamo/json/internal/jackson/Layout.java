@@ -117,8 +117,11 @@ public final class Layout {
     /** Whether the class is a collection or map that adds fields to one of the JDK. */
     final boolean extendsCollection;
 
-    /** Whether the class may have {@link DiscardedFields}, where its annotations apply. */
+    /** Whether the class may have {@link DiscardedFields} or {@link SkippedValues}, where its annotations apply. */
     final boolean mayDiscard;
+
+    /** Whether a field may be null because its stored value was skipped. */
+    final boolean mayReadNull;
 
     /** Whether the class lists stored fields as removed for good. */
     final boolean hasRemovedFields;
@@ -149,7 +152,11 @@ public final class Layout {
         this.hasHiddenState = hasOwnForm(type)
                 || (kind == Kind.OBJECT
                         && Members.allFields(base).anyMatch(field -> !Modifier.isStatic(field.getModifiers())));
-        this.mayDiscard = kind == Kind.OBJECT && DiscardedFields.arePossibleIn(type);
+        this.mayDiscard = kind == Kind.OBJECT && LenientClasses.mayDiscard(type);
+        this.mayReadNull = kind == Kind.OBJECT
+                && parts.stream()
+                        .map(part -> resolve(part.field, Jackson.MAPPER.constructType(type)))
+                        .anyMatch(LenientClasses::mayReadNull);
         this.hasRemovedFields = !Members.removedFields(type).isEmpty();
         if (kind == Kind.FLAT || kind == Kind.OBJECT) {
             parts.forEach(part -> Members.opened(part.field));
@@ -236,7 +243,9 @@ public final class Layout {
         return type.isRecord()
                 && !hasOwnForm(type)
                 && depth > 0
-                && !DiscardedFields.arePossibleIn(type)
+                && !LenientClasses.mayDiscard(type)
+                // A snapshot must meet each object that has removed fields.
+                && (depth == FLAT_DEPTH_MAX || Members.removedFields(type).isEmpty())
                 && Stream.of(type.getRecordComponents())
                         .allMatch(each -> isScalar(each.getType()) || isFlat(each.getType(), depth - 1));
     }

@@ -90,6 +90,15 @@ public final class Refusals {
                 names));
     }
 
+    static IllegalStateException erasesSkipped(String field) {
+        return new IllegalStateException(String.format(
+                Locale.ROOT,
+                "nothing is stored, because the update of %.200s could erase a part that this class skips: the surplus"
+                        + " elements of an array, or a value that it reads as null. Make the change with the release"
+                        + " that reads it, or replace the value with a put",
+                field));
+    }
+
     static IllegalStateException erasesConstant(String field) {
         return new IllegalStateException(String.format(
                 Locale.ROOT,

@@ -147,9 +147,8 @@ public final class Snapshotter {
             case OBJECT -> {
                 snapshot.parts = takeFields(value, snapshot.layout);
                 snapshot.isPartial = snapshot.layout.hasHiddenState;
-                if (snapshot.layout.mayDiscard && (isCodec || snapshot.layout.isWhole || !(value instanceof Record))) {
-                    isExact = false;
-                }
+                boolean hasAnnotations = isCodec || snapshot.layout.isWhole || !(value instanceof Record);
+                isExact &= !snapshot.layout.mayReadNull && !(snapshot.layout.mayDiscard && hasAnnotations);
             }
             case LIST, SET, COLLECTION -> {
                 Collection<?> elements = (Collection<?>) value;

@@ -1,5 +1,8 @@
 package io.dynamo.json.internal.jackson;
 
+import static io.dynamo.json.internal.jackson.ExactTrees.parse;
+import static io.dynamo.json.internal.jackson.ExactTrees.written;
+
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -10,12 +13,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
@@ -24,7 +25,6 @@ import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.util.RawValue;
 
 /**
  * Carries the fields and enum constants that a class does not know from a stored value into the value that replaces it, so that an old
@@ -57,19 +57,21 @@ public final class UnknownFields {
      * @param fields the unknown fields, with their classes
      * @param constants the texts of the unknown enum constants and type names
      * @param mayBeKeys those that may also occur as the keys of a map, or of a wrapper object
+     * @param skipped the texts of the {@link SkippedValues}
      * @param forms how often each constant was read from each unknown text, or from its own name (the empty text)
      */
     private record Found(
             Set<Map.Entry<Class<?>, String>> fields,
             Set<String> constants,
             Set<String> mayBeKeys,
+            Set<String> skipped,
             Map<Object, Map<String, Integer>> forms) {
         Found() {
-            this(new HashSet<>(0), new HashSet<>(0), new HashSet<>(0), new HashMap<>(0));
+            this(new HashSet<>(0), new HashSet<>(0), new HashSet<>(0), new HashSet<>(0), new HashMap<>(0));
         }
 
         boolean isEmpty() {
-            return fields.isEmpty() && constants.isEmpty();
+            return fields.isEmpty() && constants.isEmpty() && skipped.isEmpty();
         }
 
         Set<String> names() {
@@ -81,6 +83,7 @@ public final class UnknownFields {
     private final Set<String> names = new TreeSet<>();
     private final Set<String> constants;
     private final Set<String> mayBeKeys;
+    private final Set<String> skipped;
     /** The names that a class writes, but does not read. */
     private final Set<String> readOnly;
     /** The names that an object has passed on to one of another class. */
@@ -97,6 +100,7 @@ public final class UnknownFields {
         this.readOnly = readOnly;
         this.constants = found.constants;
         this.mayBeKeys = found.mayBeKeys;
+        this.skipped = found.skipped;
         names.addAll(found.names());
     }
 
@@ -227,6 +231,10 @@ public final class UnknownFields {
 
     /** Counts the objects by their known content, and by their own unknown fields. */
     private void countForms(JsonNode stored, JsonNode known, int sign, Map<String, Map<String, Integer>> counts) {
+        if (!skipped.isEmpty() && (known.isNull() || known.isArray())) {
+            counts.computeIfAbsent(Jackson.text(known), _ -> new HashMap<>(2))
+                    .merge(isSkipped(stored, known) ? Jackson.text(stored) : "", sign, Integer::sum);
+        }
         if (stored.isArray()) {
             IntStream.range(0, stored.size()).forEach(i -> countForms(stored.get(i), known.path(i), sign, counts));
         } else if (stored.isObject() && known.isObject()) {
@@ -240,40 +248,6 @@ public final class UnknownFields {
             counts.computeIfAbsent(Jackson.text(known), text -> new HashMap<>(2))
                     .merge(unknown.isEmpty() ? "" : Jackson.text(unknown), sign, Integer::sum);
         }
-    }
-
-    private static JsonNode written(JsonMapper mapper, JavaType type, @Nullable Object value) {
-        return parse(mapper, mapper.writeValueAsBytes(Jackson.tree(mapper, type, value)));
-    }
-
-    private static JsonNode parse(JsonMapper mapper, byte[] json) {
-        try (JsonParser in = mapper.createParser(json)) {
-            in.nextToken();
-            return parse(in);
-        }
-    }
-
-    /** Keeps the text of each number. Jackson's own tree would lose the sign of -0.0, or the digits of a decimal. */
-    private static JsonNode parse(JsonParser in) {
-        if (in.hasToken(JsonToken.START_OBJECT)) {
-            ObjectNode object = Jackson.NODES.objectNode();
-            for (String name = in.nextName(); name != null; name = in.nextName()) {
-                in.nextToken();
-                object.set(name, parse(in));
-            }
-            return object;
-        } else if (in.hasToken(JsonToken.START_ARRAY)) {
-            ArrayNode array = Jackson.NODES.arrayNode();
-            while (in.nextToken() != JsonToken.END_ARRAY) {
-                array.add(parse(in));
-            }
-            return array;
-        } else if (in.hasToken(JsonToken.VALUE_STRING)) {
-            return Jackson.NODES.stringNode(in.getString());
-        }
-        return in.hasToken(JsonToken.VALUE_NULL)
-                ? Jackson.NODES.nullNode()
-                : Jackson.NODES.rawValueNode(new RawValue(in.getString()));
     }
 
     private static @Nullable Object read(JsonMapper mapper, JavaType type, byte[] json, Found found) {
@@ -293,17 +267,15 @@ public final class UnknownFields {
         Snapshotter parts = new Snapshotter(/* isCodec= */ mapper != Jackson.MAPPER);
         parts.take(value);
         if (!parts.isExact()) {
-            JsonNode known = written(mapper, type, value);
-            JsonNode stored = parse(mapper, json);
-            Function<JsonNode, Optional<Set<String>>> reread = altered -> reread(mapper, type, altered, json, known);
-            for (var name : UnknownTypeNames.find(
-                    stored, known, altered -> reread.apply(altered).isPresent())) {
+            Trial trial = new Trial(mapper, type, json, written(mapper, type, value));
+            found.skipped.addAll(SkippedValues.find(trial));
+            for (var name : UnknownTypeNames.find(trial)) {
                 found.constants.add(name.text());
                 if (name.isKey()) {
                     found.mayBeKeys.add(name.text());
                 }
             }
-            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(stored, known, reread);
+            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(trial);
             parts.withRemovedFields().forEach(owner -> dropRemoved(mapper, owner, discarded));
             discarded.keySet().forEach(name -> found.fields.add(Map.entry(Object.class, name)));
         }
@@ -320,37 +292,11 @@ public final class UnknownFields {
         }
     }
 
-    /** Returns the unknown fields of an altered value; empty unless it is read as the stored one is. */
-    private static Optional<Set<String>> reread(
-            JsonMapper mapper, JavaType type, JsonNode altered, byte[] stored, JsonNode known) {
-        Found found = new Found();
-        try {
-            JsonNode result = written(mapper, type, read(mapper, type, mapper.writeValueAsBytes(altered), found));
-            boolean isSame = known.equals(result)
-                    || hasStableParts(result, known, written(mapper, type, mapper.readValue(stored, type)));
-            return isSame ? Optional.of(found.names()) : Optional.empty();
-        } catch (RuntimeException rejected) {
-            return Optional.empty(); // The application's deserializer may throw anything.
-        }
-    }
-
-    /** Returns whether a value has the parts on which two reads agree. A random default is not among those. */
-    private static boolean hasStableParts(JsonNode value, JsonNode first, JsonNode second) {
-        if (!first.isContainer()) {
-            return first.equals(value) || !first.equals(second);
-        }
-        return value.size() == first.size()
-                && (first.isArray()
-                        ? IntStream.range(0, first.size())
-                                .allMatch(i -> hasStableParts(value.path(i), first.get(i), second.path(i)))
-                        : first.propertyNames().stream()
-                                .allMatch(
-                                        name -> hasStableParts(value.path(name), first.get(name), second.path(name))));
-    }
-
     /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */
     private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated) {
-        if (updated instanceof ObjectNode object && stored.isObject() && known.isObject()) {
+        if (updated.equals(known) && (isUnknownConstant(stored, known) || isSkipped(stored, known))) {
+            return stored;
+        } else if (updated instanceof ObjectNode object && stored.isObject() && known.isObject()) {
             boolean mayBeOtherClass = !Set.copyOf(known.propertyNames()).equals(Set.copyOf(object.propertyNames()))
                     || !known.path("@type").equals(object.path("@type"));
             stored.forEachEntry((name, member) -> {
@@ -374,7 +320,7 @@ public final class UnknownFields {
             }
             mergeElements(stored, known, array);
         }
-        return updated.equals(known) && isUnknownConstant(stored, known) ? stored : updated;
+        return updated;
     }
 
     private void mergeElements(JsonNode stored, JsonNode known, ArrayNode updated) {
@@ -459,8 +405,14 @@ public final class UnknownFields {
                 && constants.contains(stored.isString() ? stored.stringValue() : Jackson.text(stored));
     }
 
+    private boolean isSkipped(JsonNode stored, JsonNode known) {
+        return !skipped.isEmpty() && stored.size() > known.size() && skipped.contains(Jackson.text(stored));
+    }
+
     private boolean hasUnknown(JsonNode stored, JsonNode known) {
-        if (stored.isArray()) {
+        if (isSkipped(stored, known)) {
+            return true;
+        } else if (stored.isArray()) {
             return IntStream.range(0, stored.size()).anyMatch(i -> hasUnknown(stored.get(i), known.path(i)));
         }
         return isUnknownConstant(stored, known)
@@ -476,6 +428,9 @@ public final class UnknownFields {
     }
 
     private IllegalStateException refusal() {
+        if (names.isEmpty() && !skipped.isEmpty()) {
+            return Refusals.erasesSkipped(field);
+        }
         return names.isEmpty() && !constants.isEmpty()
                 ? Refusals.erasesConstant(field)
                 : Refusals.erasesUnknown(field, names.toString());
