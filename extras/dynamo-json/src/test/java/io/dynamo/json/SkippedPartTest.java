@@ -3,10 +3,7 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -18,18 +15,13 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import io.dynamo.testkit.SimulatedCluster;
-import java.time.DayOfWeek;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.annotation.JsonDeserialize;
-import tools.jackson.databind.annotation.JsonPOJOBuilder;
-import tools.jackson.databind.util.StdConverter;
 
-/** Jackson hands these parts to a class, or skips them, without a report. An update must not erase them. */
+/** Jackson skips these parts without a report. An update must not erase them. */
 class SkippedPartTest {
     private final SimulatedCluster cluster =
             SimulatedCluster.start(1, 2, DynamoConfig.empty().with("storage.engine", "memory"));
@@ -45,108 +37,23 @@ class SkippedPartTest {
         return raw.get("k").value().orElseThrow().replace('"', '\'');
     }
 
-    static class WithSetter {
-        String name;
-
-        WithSetter named(String name) {
-            this.name = name;
-            return this;
-        }
+    static class Migrating {
+        Point at;
+        boolean isAdmin;
 
         @JsonProperty
-        void setLimit(int limit) {}
-
-        @JsonProperty
-        void setSince(Instant since) {}
-
-        @JsonProperty
-        void setFormerName(String formerName) {
-            name = formerName;
+        void setRole(String role) {
+            isAdmin = role.equals("ADMIN");
         }
     }
 
     @Test
-    void fieldsThatASetterDrops_stayStored() {
-        String stored = "{'limit':5,'name':'ann','since':'2020-01-01T00:00:00Z'}";
-
-        assertThat(replace(WithSetter.class, stored, old -> old.named("bob"))).isEqualTo(stored.replace("ann", "bob"));
-    }
-
-    @Test
-    void fieldThatASetterMigrates_isRewritten() {
-        assertThat(replace(WithSetter.class, "{'formerName':'ann'}", old -> old.named(old.name + "e")))
-                .isEqualTo("{'name':'anne'}");
-    }
-
-    static final class WithCreator {
-        final String name;
-
-        @JsonCreator
-        WithCreator(@JsonProperty("name") String name, @JsonProperty("limit") int limit) {
-            this.name = name;
-        }
-    }
-
-    @JsonDeserialize(builder = WithBuilder.Builder.class)
-    record WithBuilder(String name) {
-        @JsonPOJOBuilder(withPrefix = "")
-        static class Builder {
-            String name;
-            int limit;
-
-            WithBuilder build() {
-                return new WithBuilder(name);
-            }
-        }
-    }
-
-    @JsonDeserialize(converter = Converted.Reader.class)
-    record Converted(String name) {
-        record Form(String name, int limit) {}
-
-        static class Reader extends StdConverter<Form, Converted> {
-            @Override
-            public Converted convert(Form form) {
-                return new Converted(form.name);
-            }
-        }
-    }
-
-    @Test
-    void fieldThatACreatorBuilderOrConverterDrops_staysStored() {
-        String stored = "{'limit':5,'name':'ann'}";
-
-        assertThat(List.of(
-                        replace(WithCreator.class, stored, _ -> new WithCreator("bob", 0)),
-                        replace(WithBuilder.class, stored, _ -> new WithBuilder("bob")),
-                        replace(Converted.class, stored, _ -> new Converted("bob"))))
-                .containsOnly("{'limit':5,'name':'bob'}");
-    }
-
-    static class Renamed extends WithSetter {
-        @JsonAlias("day")
-        DayOfWeek restDay = DayOfWeek.SUNDAY;
-    }
-
-    @Test
-    void formerNameWithTheDefaultConstant_isRewritten() {
-        assertThat(replace(Renamed.class, "{'day':'SUNDAY','limit':5}", old -> {
-                    old.restDay = DayOfWeek.MONDAY;
+    void fieldThatASetterTakes_isKnown() {
+        assertThat(replace(Migrating.class, "{'at':[1,2],'role':'USER'}", old -> {
+                    old.isAdmin = true;
                     return old;
                 }))
-                .isEqualTo("{'limit':5,'name':null,'restDay':'MONDAY'}");
-    }
-
-    @Test
-    void removedFieldOfANestedRecord_isErased() {
-        @JsonIgnoreProperties("removed")
-        record City(String name) {}
-        record Address(City city) {}
-        record Shop(Address address, WithSetter owner) {}
-        String stored = "{'address':{'city':{'name':'Ulm','removed':1}},'owner':{'name':'ann'}}";
-
-        assertThat(replace(Shop.class, stored, old -> new Shop(old.address, old.owner.named("bob"))))
-                .isEqualTo("{'address':{'city':{'name':'Ulm'}},'owner':{'name':'bob'}}");
+                .isEqualTo("{'at':[1,2],'isAdmin':true}");
     }
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
@@ -193,14 +100,17 @@ class SkippedPartTest {
 
     @Test
     void listThatAConstructorCaps_isNotMistakenForSurplus() {
-        record Latest(Point at, List<String> lines) {
+        record Latest(Point at, List<Object> lines) {
             Latest {
                 lines = List.copyOf(lines.subList(0, Math.min(2, lines.size())));
             }
         }
 
-        assertThat(replace(Latest.class, "{'at':[1,2],'lines':['a','b','c']}", old -> new Latest(old.at, List.of("x"))))
-                .isEqualTo("{'at':[1,2],'lines':['x']}");
+        assertThat(replace(
+                        Latest.class,
+                        "{'added':{'a':[1]},'at':[1,2],'lines':['a','b','c']}",
+                        old -> new Latest(old.at, List.of("x"))))
+                .isEqualTo("{'added':{'a':[1]},'at':[1,2],'lines':['x']}");
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = Void.class)
@@ -228,21 +138,18 @@ class SkippedPartTest {
     }
 
     @Test
-    void wholeValuesOfARecord_keepWhatTheirClassesSkip() {
+    void wholeValueOfARecord_keepsAnObjectThatIsReadAsNull() {
         record Card(String kind, int id) {}
         record NewBill(String note, Card payment) {}
-        record Member(String name, int limit) {}
-        record NewAccount(@Whole NewBill bill, @Whole Member owner) {}
+        record NewAccount(@Whole NewBill bill) {}
         record Bill(String note, Payment payment) {}
-        record Account(@Whole Bill bill, @Whole WithCreator owner) {}
-        NewAccount none = new NewAccount(null, null);
+        record Account(@Whole Bill bill) {}
+        NewAccount none = new NewAccount(null);
         Card card = new Card("card", 1);
-        Document stored = writers.put(Document.EMPTY, none, new NewAccount(new NewBill("a", card), new Member("x", 5)));
+        Document stored = writers.put(Document.EMPTY, none, new NewAccount(new NewBill("a", card)));
 
-        stored = writers.update(
-                stored, new Account(null, null), old -> new Account(new Bill("b", old.bill.payment), old.owner));
-        stored = writers.update(stored, new Account(null, null), old -> new Account(old.bill, new WithCreator("y", 0)));
+        stored = writers.update(stored, new Account(null), old -> new Account(new Bill("b", old.bill.payment)));
 
-        assertThat(writers.read(stored, none)).isEqualTo(new NewAccount(new NewBill("b", card), new Member("y", 5)));
+        assertThat(writers.read(stored, none)).isEqualTo(new NewAccount(new NewBill("b", card)));
     }
 }

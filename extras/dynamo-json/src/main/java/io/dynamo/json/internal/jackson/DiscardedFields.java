@@ -1,14 +1,16 @@
 package io.dynamo.json.internal.jackson;
 
-import io.dynamo.json.internal.jackson.Trial.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
@@ -17,37 +19,61 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 /**
- * Finds the stored fields that a class drops, even if Jackson does not report them because they went to a setter or to
- * the class's own deserializer. The class reads the same whether such a field is missing or has another value.
+ * Finds the stored fields that a class drops without Jackson's reporting them, as its own deserializer or a {@code
+ * JsonAnySetter} may. It reads altered copies of the stored value: such a class also drops a made-up field, and reads
+ * the same whether the fields that it does not know are missing or have other values.
  */
 final class DiscardedFields {
+    /** Starts the name of a made-up field. */
+    static final String PROBE = "\0probe";
+
     /**
-     * Names the stored fields that are probably of one class, and are tested together. One class may read a name that
-     * another one discards.
+     * Names the stored objects that are probably of one class, and are tested together.
      *
      * @param written the fields that the class writes
+     * @param lost the stored fields that it does not write
      */
-    private record Group(String name, Set<String> written) {}
+    private record Form(Set<String> written, List<String> lost) {}
 
-    /** A stored field that its class does not write. */
-    private record Lost(ObjectNode owner, Group group, JsonNode value) {}
+    /** A stored field that its class does not write. A {@code form} is the index of its owner's {@link Form}. */
+    private record Lost(ObjectNode owner, String name, JsonNode value, int form) {}
 
+    private final Map<Form, Integer> forms = new LinkedHashMap<>();
     private final List<Lost> lost = new ArrayList<>();
-    private final Trial trial;
 
-    private DiscardedFields(Trial trial) {
-        this.trial = trial;
+    private final JsonNode stored;
+    private final Function<JsonNode, Optional<Set<String>>> reread;
+
+    private DiscardedFields(JsonNode stored, Function<JsonNode, Optional<Set<String>>> reread) {
+        this.stored = stored;
+        this.reread = reread;
     }
 
-    /** Returns the names of the discarded fields, each with the sets of fields that its owners write. */
-    static Map<String, Set<Set<String>>> find(Trial trial) {
-        DiscardedFields found = new DiscardedFields(trial);
-        found.collect(trial.stored, trial.known);
+    /**
+     * Returns the names of the discarded fields, each with the sets of fields that its owners write.
+     *
+     * @param known the stored value after a round trip through its class
+     * @param reread returns the unknown fields that Jackson reports in a value; empty unless it has that round trip too
+     */
+    static Map<String, Set<Set<String>>> find(
+            JsonNode stored, JsonNode known, Function<JsonNode, Optional<Set<String>>> reread) {
+        DiscardedFields found = new DiscardedFields(stored, reread);
+        found.collect(stored, known);
+        Set<String> reported = new HashSet<>();
+        List<Lost> candidates = passing(
+                found.lost,
+                Lost::form,
+                fields -> found.read(fields, (owner, field) -> owner.set(PROBE + field.form, field.value))
+                        .map(reported::addAll)
+                        .isPresent());
+        candidates.removeIf(field -> reported.contains(PROBE + field.form));
+        List<Form> forms = List.copyOf(found.forms.keySet());
         Map<String, Set<Set<String>>> discarded = new LinkedHashMap<>();
-        found.unread(found.lost)
+        // One class may read a name that another one discards.
+        passing(candidates, field -> List.of(field.name, forms.get(field.form).written), found::areUnread)
                 .forEach(field -> discarded
-                        .computeIfAbsent(field.group.name, _ -> new HashSet<>())
-                        .add(field.group.written));
+                        .computeIfAbsent(field.name, name -> new HashSet<>())
+                        .add(forms.get(field.form).written));
         return discarded;
     }
 
@@ -55,13 +81,17 @@ final class DiscardedFields {
         if (part.isArray()) {
             IntStream.range(0, part.size()).forEach(i -> collect(part.get(i), known.path(i)));
         } else if (part instanceof ObjectNode object && known.isObject()) {
-            Set<String> written = namesOf(known);
+            List<String> names = new ArrayList<>(0);
             object.forEachEntry((name, member) -> {
                 collect(member, known.path(name));
                 if (!known.has(name) && !member.isNull()) {
-                    lost.add(new Lost(object, new Group(name, written), member));
+                    names.add(name);
                 }
             });
+            if (!names.isEmpty()) {
+                int form = forms.computeIfAbsent(new Form(namesOf(known), names), added -> forms.size());
+                names.forEach(name -> lost.add(new Lost(object, name, object.get(name), form)));
+            }
         }
     }
 
@@ -72,38 +102,33 @@ final class DiscardedFields {
         return names;
     }
 
-    /** Returns the fields of the unread groups. Each test reads the whole value and few fail, so it bisects. */
-    private List<Lost> unread(List<Lost> fields) {
-        if (fields.isEmpty() || areUnread(fields)) {
+    /** Returns the fields whose group passes a test. Each test reads the whole value and few fail, so it bisects. */
+    private static List<Lost> passing(List<Lost> fields, Function<Lost, Object> group, Predicate<List<Lost>> test) {
+        if (fields.isEmpty() || test.test(fields)) {
             return new ArrayList<>(fields);
         }
-        List<Group> groups = fields.stream().map(Lost::group).distinct().toList();
+        List<Object> groups = fields.stream().map(group).distinct().toList();
         List<Lost> passed = new ArrayList<>();
         if (groups.size() > 1) {
-            Set<Group> half = new HashSet<>(groups.subList(0, groups.size() / 2));
+            Set<Object> half = new HashSet<>(groups.subList(0, groups.size() / 2));
             fields.stream()
-                    .collect(Collectors.partitioningBy(field -> half.contains(field.group)))
+                    .collect(Collectors.partitioningBy(field -> half.contains(group.apply(field))))
                     .values()
-                    .forEach(part -> passed.addAll(unread(part)));
+                    .forEach(part -> passed.addAll(passing(part, group, test)));
         }
         return passed;
     }
 
     /**
-     * A field that is read may hold its default, so that only another value shows it. If its type rejects the other
-     * value, null must do, but that says the same as an empty collection.
+     * A field that is read may hold its default, so that only another value shows it. That shows nothing if the class
+     * rejects the other value in a made-up field too.
      */
     private boolean areUnread(List<Lost> fields) {
-        if (read(fields, field -> field.owner.remove(field.group.name)) != Outcome.SAME) {
-            return false;
-        }
-        return switch (read(fields, field -> field.owner.set(field.group.name, other(field.value)))) {
-            case SAME -> true;
-            case DIFFERENT -> false;
-            case REJECTED ->
-                fields.stream().noneMatch(field -> field.value.isContainer() && field.value.isEmpty())
-                        && read(fields, field -> field.owner.putNull(field.group.name)) == Outcome.SAME;
-        };
+        return read(fields, (owner, field) -> owner.remove(field.name)).isPresent()
+                && (read(fields, (owner, field) -> owner.set(field.name, other(field.value)))
+                                .isPresent()
+                        || read(fields, (owner, field) -> owner.set(PROBE + field.name, other(field.value)))
+                                .isEmpty());
     }
 
     /** Returns a different value of the same JSON type. */
@@ -113,7 +138,7 @@ final class DiscardedFields {
         } else if (value.isArray()) {
             return Jackson.NODES.arrayNode().addAll((ArrayNode) value).add(1);
         } else if (value instanceof ObjectNode object) {
-            return Jackson.NODES.objectNode().setAll(object).put(Trial.PROBE, 1);
+            return Jackson.NODES.objectNode().setAll(object).put(PROBE, 1);
         }
         String text = switch (Jackson.text(value)) {
             case "true" -> "false";
@@ -125,15 +150,15 @@ final class DiscardedFields {
     }
 
     /** Alters the owners of some fields in place, reads the whole value, and restores them. */
-    private Outcome read(List<Lost> fields, Consumer<Lost> alteration) {
+    private Optional<Set<String>> read(List<Lost> fields, BiConsumer<ObjectNode, Lost> alteration) {
         IdentityHashMap<ObjectNode, ObjectNode> originals = new IdentityHashMap<>();
         for (Lost field : fields) {
             originals.computeIfAbsent(
                     field.owner, owner -> Jackson.NODES.objectNode().setAll(owner));
-            alteration.accept(field);
+            alteration.accept(field.owner, field);
         }
-        Outcome outcome = trial.read();
+        Optional<Set<String>> reported = reread.apply(stored);
         originals.forEach((owner, original) -> owner.removeAll().setAll(original));
-        return outcome;
+        return reported;
     }
 }

@@ -244,8 +244,6 @@ public final class Layout {
                 && !hasOwnForm(type)
                 && depth > 0
                 && !LenientClasses.mayDiscard(type)
-                // A snapshot must meet each object that has removed fields.
-                && (depth == FLAT_DEPTH_MAX || Members.removedFields(type).isEmpty())
                 && Stream.of(type.getRecordComponents())
                         .allMatch(each -> isScalar(each.getType()) || isFlat(each.getType(), depth - 1));
     }

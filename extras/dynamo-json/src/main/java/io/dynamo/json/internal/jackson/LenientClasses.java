@@ -1,23 +1,14 @@
 package io.dynamo.json.internal.jackson;
 
-import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
-import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Parameter;
-import java.util.Locale;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JavaType;
@@ -32,7 +23,7 @@ final class LenientClasses {
 
     /** Returns whether a class has code or annotations that decide what it, or a part of it, gets of a value. */
     static boolean mayDiscard(Class<?> type) {
-        return lineage(type).flatMap(LenientClasses::elements).anyMatch(LenientClasses::selects) || hasSpareInput(type);
+        return lineage(type).flatMap(LenientClasses::elements).anyMatch(LenientClasses::selects);
     }
 
     /** Returns whether a type, or an argument of it, has unknown subtypes read as null. */
@@ -85,52 +76,11 @@ final class LenientClasses {
                 || (format != null && format.shape() == JsonFormat.Shape.ARRAY)
                 || Stream.of(
                                 JsonAnySetter.class,
-                                JsonAutoDetect.class,
                                 JsonIncludeProperties.class,
                                 JsonDeserialize.class,
                                 JsonUnwrapped.class)
                         .anyMatch(element::isAnnotationPresent)
                 || Stream.of(element.getAnnotations())
                         .anyMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class));
-    }
-
-    /** Returns whether a setter or creator takes a property for which the class has no field. */
-    private static boolean hasSpareInput(Class<?> type) {
-        Set<String> fields = Members.allFields(type)
-                .filter(Members::isState)
-                .flatMap(field -> Stream.of(field.getName(), nameOf(field, field.getName())))
-                .map(LenientClasses::normalized)
-                .collect(Collectors.toSet());
-        return lineage(type)
-                .flatMap(LenientClasses::code)
-                .flatMap(LenientClasses::inputsOf)
-                .anyMatch(name -> !fields.contains(normalized(name)));
-    }
-
-    private static Stream<String> inputsOf(Executable code) {
-        if (!(code instanceof Constructor) && !Modifier.isStatic(code.getModifiers())) {
-            return code.getParameterCount() == 1 && isAnnotated(code)
-                    ? Stream.of(code.getName().replaceFirst("^set", ""))
-                    : Stream.empty();
-        }
-        boolean isOnlyConstructor =
-                code instanceof Constructor && code.getDeclaringClass().getDeclaredConstructors().length == 1;
-        return Stream.of(code.getParameters())
-                .filter(each -> isAnnotated(each) || (each.isNamePresent() && (isOnlyConstructor || isAnnotated(code))))
-                .map((Parameter each) -> nameOf(each, each.getName()));
-    }
-
-    private static boolean isAnnotated(AnnotatedElement element) {
-        return Stream.of(element.getAnnotations())
-                .anyMatch(each -> each.annotationType().isAnnotationPresent(JacksonAnnotation.class));
-    }
-
-    private static String nameOf(AnnotatedElement element, String otherwise) {
-        JsonProperty property = element.getAnnotation(JsonProperty.class);
-        return property == null || property.value().isEmpty() ? otherwise : property.value();
-    }
-
-    private static String normalized(String name) {
-        return name.replaceAll("[-_]", "").toLowerCase(Locale.ROOT);
     }
 }

@@ -1,52 +1,60 @@
 package io.dynamo.json.internal.jackson;
 
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.exc.MismatchedInputException;
 
 /**
- * Finds the stored values that Jackson skips in silence, wholly or in part: those that are read as null, and the arrays
- * of a class with fewer fields than they have elements.
+ * Finds the stored values that Jackson skips in silence, wholly or in part: objects of an unknown subtype that are read
+ * as null, and the arrays of a class with fewer fields than they have elements.
  */
 final class SkippedValues {
-    private final Set<String> texts = new HashSet<>();
-    /** The arrays that are written back shorter, by the name of the member that holds them. */
-    private final Map<String, List<ArrayNode>> shortened = new LinkedHashMap<>();
+    private final Set<String> nulled = new HashSet<>();
+    private final Set<String> shortened = new HashSet<>();
 
     private SkippedValues() {}
 
-    /** Returns their JSON texts. */
-    static Set<String> find(Trial trial) {
+    /**
+     * Returns the texts of those parts of a stored value.
+     *
+     * @param known that value after a round trip through its class
+     * @param mayReadNull whether it has a field whose unknown subtypes are read as null
+     */
+    static Set<String> find(ObjectReader reader, byte[] json, JsonNode stored, JsonNode known, boolean mayReadNull) {
         SkippedValues found = new SkippedValues();
-        found.collect("", trial.stored, trial.known);
-        for (List<ArrayNode> group : found.shortened.values()) {
-            // A collection that drops duplicates, or that a constructor caps, would reject this element.
-            group.forEach(array -> array.addArray().addArray().addObject().putArray(Trial.PROBE));
-            boolean isSkipped = trial.read() == Trial.Outcome.SAME;
-            group.forEach(array -> array.remove(array.size() - 1));
-            if (isSkipped) {
-                group.forEach(array -> found.texts.add(Jackson.text(array)));
-            }
+        found.collect(stored, known);
+        // A constructor may also drop a value, or cap a list.
+        Set<String> skipped = new HashSet<>(mayReadNull ? found.nulled : Set.of());
+        if (!found.shortened.isEmpty() && hasSurplus(reader, json)) {
+            skipped.addAll(found.shortened);
         }
-        return found.texts;
+        return skipped;
     }
 
-    private void collect(String holder, JsonNode stored, JsonNode known) {
+    /** Unknown fields do not fail this read, because {@link UnknownFields#HANDLER} takes them. */
+    private static boolean hasSurplus(ObjectReader reader, byte[] json) {
+        try {
+            reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).readValue(json);
+            return false;
+        } catch (MismatchedInputException surplus) {
+            return true;
+        }
+    }
+
+    private void collect(JsonNode stored, JsonNode known) {
         if (known.isNull() && !stored.isEmpty()) {
-            texts.add(Jackson.text(stored));
-        } else if (stored instanceof ArrayNode array && known.isArray()) {
-            if (array.size() > known.size()) {
-                shortened.computeIfAbsent(holder, _ -> new ArrayList<>()).add(array);
+            nulled.add(Jackson.text(stored));
+        } else if (stored.isArray() && known.isArray()) {
+            if (stored.size() > known.size()) {
+                shortened.add(Jackson.text(stored));
             }
-            IntStream.range(0, known.size()).forEach(i -> collect(holder + "[]", array.path(i), known.get(i)));
+            IntStream.range(0, known.size()).forEach(i -> collect(stored.path(i), known.get(i)));
         } else {
-            stored.forEachEntry((name, member) -> collect(name, member, known.path(name)));
+            stored.forEachEntry((name, member) -> collect(member, known.path(name)));
         }
     }
 }

@@ -52,6 +52,7 @@ public final class Snapshotter {
     private long partCount;
     private boolean isExact = true;
     private boolean hasBean;
+    private boolean mayReadNull;
     private @Nullable List<Object> withRemovedFields;
 
     /**
@@ -78,6 +79,11 @@ public final class Snapshotter {
     /** Returns whether any object so far has an application's class that is not a record. */
     public boolean hasBean() {
         return hasBean;
+    }
+
+    /** Returns whether any object so far has a field whose unknown subtypes are read as null. */
+    boolean mayReadNull() {
+        return mayReadNull;
     }
 
     /** Returns the objects so far whose classes list stored fields as removed. */
@@ -148,7 +154,8 @@ public final class Snapshotter {
                 snapshot.parts = takeFields(value, snapshot.layout);
                 snapshot.isPartial = snapshot.layout.hasHiddenState;
                 boolean hasAnnotations = isCodec || snapshot.layout.isWhole || !(value instanceof Record);
-                isExact &= !snapshot.layout.mayReadNull && !(snapshot.layout.mayDiscard && hasAnnotations);
+                mayReadNull |= snapshot.layout.mayReadNull;
+                isExact &= !mayReadNull && !(snapshot.layout.mayDiscard && hasAnnotations);
             }
             case LIST, SET, COLLECTION -> {
                 Collection<?> elements = (Collection<?>) value;

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,8 @@ public final class UnknownFields {
                     found.fields.add(Map.entry(type, name));
                 }
             }
-            return false;
+            in.skipChildren();
+            return true;
         }
     };
 
@@ -267,15 +269,19 @@ public final class UnknownFields {
         Snapshotter parts = new Snapshotter(/* isCodec= */ mapper != Jackson.MAPPER);
         parts.take(value);
         if (!parts.isExact()) {
-            Trial trial = new Trial(mapper, type, json, written(mapper, type, value));
-            found.skipped.addAll(SkippedValues.find(trial));
-            for (var name : UnknownTypeNames.find(trial)) {
+            JsonNode known = written(mapper, type, value);
+            JsonNode stored = parse(mapper, json);
+            found.skipped.addAll(SkippedValues.find(mapper.readerFor(type), json, stored, known, parts.mayReadNull()));
+            Function<JsonNode, Optional<Set<String>>> reread = altered -> reread(mapper, type, altered, json, known);
+            for (var name : UnknownTypeNames.find(
+                    stored, known, altered -> reread.apply(altered).isPresent())) {
+
                 found.constants.add(name.text());
                 if (name.isKey()) {
                     found.mayBeKeys.add(name.text());
                 }
             }
-            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(trial);
+            Map<String, Set<Set<String>>> discarded = DiscardedFields.find(stored, known, reread);
             parts.withRemovedFields().forEach(owner -> dropRemoved(mapper, owner, discarded));
             discarded.keySet().forEach(name -> found.fields.add(Map.entry(Object.class, name)));
         }
@@ -290,6 +296,34 @@ public final class UnknownFields {
                 return owners.isEmpty() ? null : owners;
             });
         }
+    }
+
+    /** Returns the unknown fields of an altered value; empty unless it is read as the stored one is. */
+    private static Optional<Set<String>> reread(
+            JsonMapper mapper, JavaType type, JsonNode altered, byte[] stored, JsonNode known) {
+        Found found = new Found();
+        try {
+            JsonNode result = written(mapper, type, read(mapper, type, mapper.writeValueAsBytes(altered), found));
+            boolean isSame = known.equals(result)
+                    || hasStableParts(result, known, written(mapper, type, mapper.readValue(stored, type)));
+            return isSame ? Optional.of(found.names()) : Optional.empty();
+        } catch (RuntimeException rejected) {
+            return Optional.empty(); // The application's deserializer may throw anything.
+        }
+    }
+
+    /** Returns whether a value has the parts on which two reads agree. A random default is not among those. */
+    private static boolean hasStableParts(JsonNode value, JsonNode first, JsonNode second) {
+        if (!first.isContainer()) {
+            return first.equals(value) || !first.equals(second);
+        }
+        return value.size() == first.size()
+                && (first.isArray()
+                        ? IntStream.range(0, first.size())
+                                .allMatch(i -> hasStableParts(value.path(i), first.get(i), second.path(i)))
+                        : first.propertyNames().stream()
+                                .allMatch(
+                                        name -> hasStableParts(value.path(name), first.get(name), second.path(name))));
     }
 
     /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */

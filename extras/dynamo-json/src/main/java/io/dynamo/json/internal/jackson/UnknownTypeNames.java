@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -28,14 +29,19 @@ final class UnknownTypeNames {
 
     private UnknownTypeNames() {}
 
-    /** Returns the unknown type names of a stored value. */
-    static List<Site> find(Trial trial) {
+    /**
+     * Returns the unknown type names of a stored value.
+     *
+     * @param known that value after a round trip through its class
+     * @param readsTheSame whether an altered value has that round trip too
+     */
+    static List<Site> find(JsonNode stored, JsonNode known, Predicate<JsonNode> readsTheSame) {
         UnknownTypeNames found = new UnknownTypeNames();
-        found.collect(trial.stored, trial.known);
+        found.collect(stored, known);
         List<Site> unknown = new ArrayList<>();
         for (List<Site> group : found.sites.values()) {
-            group.forEach(site -> site.replace.accept(Trial.PROBE));
-            if (trial.read() == Trial.Outcome.SAME) {
+            group.forEach(site -> site.replace.accept(DiscardedFields.PROBE));
+            if (readsTheSame.test(stored)) {
                 unknown.addAll(group);
             }
             group.forEach(site -> site.replace.accept(site.text));
