@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Triggers anti-entropy for every partition after this node has lost data. Any write that this node had acknowledged
+ * Triggers anti-entropy for every partition after this node has lost data, or may have ({@link io.dynamo.core.datadir.CrashCheck}). Any write that this node had acknowledged
  * may have only one copy left, even in partitions for which it only held hints. So no node reports itself ready until
  * the check is done (ADR 0024).
  *

@@ -72,9 +72,11 @@ final class ReplicaCodec {
                     (out, get) -> out.setGetReplicaResponse(Wire.GetReplicaResponse.newBuilder()
                             .setSet(wrap(get.set()))
                             .setMinted(dot(get.minted()))
-                            .setIsKnown(get.isKnown())),
+                            .setIsKnown(get.isKnown())
+                            .setIsInDoubt(get.isInDoubt())),
                     Wire.Envelope::getGetReplicaResponse,
-                    in -> new GetReplicaResponse(decodeSet(in.getSet()), dot(in.getMinted()), in.getIsKnown())),
+                    in -> new GetReplicaResponse(
+                            decodeSet(in.getSet()), dot(in.getMinted()), in.getIsKnown(), in.getIsInDoubt())),
             Row.of(
                     MessageCase.POLL_KEY,
                     PollKeyRequest.class,

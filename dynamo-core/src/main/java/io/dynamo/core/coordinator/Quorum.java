@@ -289,10 +289,20 @@ final class Quorum {
     private boolean counts(ReplicaCall call) {
         return call.isOk()
                 && switch (kind) {
-                    case READ -> call.isPrimary || call.status != Status.NOT_FOUND || allPrimariesAnswered();
+                    case READ ->
+                        call.isInDoubt
+                                ? hasEveryPrimary()
+                                : call.isPrimary || call.status != Status.NOT_FOUND || allPrimariesAnswered();
                     case WRITE -> !call.hasLostData();
                     case SCAN -> call.isPrimary;
                 };
+    }
+
+    /** Returns whether each primary of each list has answered, so that one with all acknowledged writes is among them. */
+    private boolean hasEveryPrimary() {
+        return lists.stream()
+                .flatMap(list -> Arrays.stream(list.peers(), 0, list.primaryCount()))
+                .allMatch(primary -> primary.isRemoved() || anyCall(call -> call.peer == primary && call.isOk()));
     }
 
     /**
@@ -477,6 +487,8 @@ final class Quorum {
         }
         if (counts(call)) {
             return "";
+        } else if (call.isInDoubt) {
+            return "it may have lost writes in a crash, and needs all members to check that: start the missing ones, or remove those that are lost";
         }
         return call.hasLostData()
                 ? "it lost its data after it had answered"

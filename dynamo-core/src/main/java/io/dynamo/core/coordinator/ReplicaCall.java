@@ -24,6 +24,9 @@ final class ReplicaCall {
     boolean isOverdue;
     /** The replica has refused because it has lost its data, and is still copying it from the others. */
     boolean isRecovering;
+    /** The replica has answered a read for a majority, but may lack writes that it has acknowledged. */
+    boolean isInDoubt;
+
     /** The replica has refused because a disk read is stuck. It may serve its data again at any moment. */
     boolean isStuck;
     /** The replica has refused while its storage had failed. It may still have its data. */

@@ -316,6 +316,12 @@ public final class RecoveryState {
         return uncheckedLosses.get();
     }
 
+    /** Has anti-entropy check all partitions, as after a loss, although this node goes on serving them. */
+    void checkRedundancy() {
+        uncheckedLosses.incrementAndGet();
+        startRecovery.run();
+    }
+
     /** Records that anti-entropy has compared all partitions since the given number of losses. */
     public void markLossesChecked(int losses) {
         uncheckedLosses.addAndGet(-losses);

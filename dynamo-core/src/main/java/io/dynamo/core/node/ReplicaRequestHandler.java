@@ -157,6 +157,8 @@ final class ReplicaRequestHandler {
         if (rejectIfRecovering(caller, key.partition())) {
             return;
         }
+        boolean isInDoubt =
+                request.isForMajority() && services.node().crashCheck().onClaim();
         String risk = request.isForMajority() ? primaries.snapshotRisk(key) : "";
         if (!risk.isEmpty()) {
             caller.reject(Rejection.Reason.RECOVERING, risk);
@@ -171,7 +173,7 @@ final class ReplicaRequestHandler {
                 Optional<Digest> known = request.known();
                 boolean isKnown = known.isPresent() && known.get().equals(Digest.of(key.bytes(), set));
                 Optional<Dot> minted = request.retried().flatMap(id -> replica.findDot(key, set, id));
-                caller.reply(new GetReplicaResponse(isKnown ? VersionSet.EMPTY : set, minted, isKnown));
+                caller.reply(new GetReplicaResponse(isKnown ? VersionSet.EMPTY : set, minted, isKnown, isInDoubt));
             } else {
                 caller.reject(failure);
             }

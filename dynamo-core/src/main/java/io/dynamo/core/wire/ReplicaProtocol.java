@@ -82,13 +82,14 @@ public final class ReplicaProtocol {
      * @param minted the id of the version that the retried write has created, even if that version was overwritten
      *     since; empty if the replica does not know the write
      * @param isKnown whether the replica's versions match the request's {@code known} digest; the set is then empty
+     * @param isInDoubt whether the request is for a majority, and the replica may lack writes that it has acknowledged
      */
-    public record GetReplicaResponse(VersionSet set, Optional<Dot> minted, boolean isKnown)
+    public record GetReplicaResponse(VersionSet set, Optional<Dot> minted, boolean isKnown, boolean isInDoubt)
             implements Message.Response {
 
         /** Creates the response to a plain read. */
         public GetReplicaResponse(VersionSet set) {
-            this(set, Optional.empty(), false);
+            this(set, Optional.empty(), /* isKnown= */ false, /* isInDoubt= */ false);
         }
     }
 

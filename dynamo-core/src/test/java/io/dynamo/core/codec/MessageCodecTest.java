@@ -182,7 +182,7 @@ class MessageCodecTest {
         List.of(ReadSamples.ofKeys(), ofClusterStates(), ofMoves()).forEach(samples::addAll);
         addAdministration(samples);
         samples.addAll(ReadSamples.ofGroups());
-        samples.add(ReadSamples.ofAClaim());
+        samples.addAll(ReadSamples.ofAClaim());
         return samples;
     }
 

@@ -25,10 +25,10 @@ final class ReadSamples {
     static List<Message> ofKeys() {
         return List.of(
                 new GetReplicaRequest("carts", KEY, Optional.of(ID), empty(), false),
-                new GetReplicaResponse(SET, Optional.of(DOT), false),
+                new GetReplicaResponse(SET, Optional.of(DOT), false, false),
                 new PollKeyRequest("carts", KEY, SEEN),
                 new GetReplicaRequest("carts", KEY, empty(), Optional.of(new Digest(1, 2)), false),
-                new GetReplicaResponse(VersionSet.EMPTY, empty(), true));
+                new GetReplicaResponse(VersionSet.EMPTY, empty(), true, false));
     }
 
     static List<Message> ofGroups() {
@@ -38,7 +38,9 @@ final class ReadSamples {
                 new GroupChangesResponse(6, false, List.of(new GroupChangesResponse.Change("{a}1", SEEN, 77))));
     }
 
-    static Message ofAClaim() {
-        return new GetReplicaRequest("names", KEY, empty(), empty(), /* isForMajority= */ true);
+    static List<Message> ofAClaim() {
+        return List.of(
+                new GetReplicaRequest("names", KEY, empty(), empty(), /* isForMajority= */ true),
+                new GetReplicaResponse(SET, empty(), /* isKnown= */ false, /* isInDoubt= */ true));
     }
 }

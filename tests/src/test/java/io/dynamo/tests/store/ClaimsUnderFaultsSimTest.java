@@ -10,6 +10,7 @@ import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.Store;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.testkit.SimulatedCluster;
@@ -48,15 +49,14 @@ class ClaimsUnderFaultsSimTest {
     }
 
     @Test
-    void crashOfOneReplica_erasesNoClaim_whateverTheDurability() {
+    void powerFailure_erasesNoClaim_whateverTheDurability() {
         claimWithoutA(
                 CONFIG.with("stores.names.durability", "buffered").with("stores.names.unsynced-writes-max", 1_000),
                 Option.durable(0));
 
-        cluster.crash("b");
-        cluster.restart("b");
+        List.of("b", "c").forEach(cluster::crash);
+        List.of("b", "c").forEach(cluster::restart);
         cluster.reconnectAll();
-        cluster.isolate("c");
         cluster.run(Duration.ofSeconds(2));
 
         assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
@@ -83,6 +83,65 @@ class ClaimsUnderFaultsSimTest {
         assertThat(KEYS).noneMatch(key -> at(coordinator).claim(key, "two"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void replicaOnASnapshotThatNobodyRecognizes_isNoPartOfAMajority_untilItIsCompared(String coordinator) {
+        claimWithoutA(CONFIG);
+        cluster.restoreDisk("b");
+        cluster.restart("b");
+        cluster.reconnectAll();
+        cluster.isolate("c");
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThatExceptionOfType(QuorumException.class)
+                .isThrownBy(() -> at(coordinator).claim("key-0", "two"))
+                .withMessageContaining("may have lost writes in a crash");
+        cluster.reconnectAll();
+        cluster.settle();
+        cluster.crash("c");
+        assertThat(KEYS).noneMatch(key -> at(coordinator).claim(key, "two"));
+    }
+
+    @Test
+    void rollingCrash_failsNoCall_evenAtANodeThatHasNeverCoordinatedOne() {
+        cluster = SimulatedCluster.start(1, 3, CONFIG);
+        at("a").claim("key", "one");
+        for (String node : List.of("b", "c", "b")) {
+            cluster.crash(node);
+            assertThat(at("a").owner("key")).contains("one");
+            cluster.restart(node);
+            cluster.settle();
+        }
+    }
+
+    @Test
+    void crashedReplicas_serveClaimsTogether_whileAnotherMemberDelaysTheirCheck() {
+        cluster = SimulatedCluster.start(1, 4, CONFIG);
+        KEYS.forEach(key -> at("a").claim(key, "one"));
+        Store<byte[]> raw = cluster.open("a").store("names", Codec.bytes(), Reconciler.siblings());
+        List<String> elsewhere = KEYS.stream()
+                .filter(key -> !raw.get(key, Option.r(3)).answered().contains("d"))
+                .toList();
+        cluster.ids().forEach(cluster::crash);
+        List.of("a", "b", "c").forEach(cluster::restart);
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(elsewhere).isNotEmpty().noneMatch(key -> at("a").claim(key, "two"));
+    }
+
+    @Test
+    void cleanRestart_needsNoCheck() {
+        claimWithoutA(CONFIG);
+        cluster.stop("b");
+        cluster.run(Duration.ofSeconds(1));
+        cluster.restart("b");
+        cluster.reconnectAll();
+        cluster.isolate("c");
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+    }
+
     @Test
     void rollingRestart_failsNoCall() {
         cluster = SimulatedCluster.start(1, 3, CONFIG);
@@ -102,7 +161,7 @@ class ClaimsUnderFaultsSimTest {
         at("a").claim("key", "one");
         cluster.settle();
         cluster.crash("c");
-        cluster.stop("b");
+        cluster.crash("b");
         cluster.restart("b");
         cluster.run(Duration.ofSeconds(15));
         assertThatExceptionOfType(QuorumException.class).isThrownBy(() -> at("a").owner("key"));
