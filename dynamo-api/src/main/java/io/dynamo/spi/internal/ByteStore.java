@@ -30,6 +30,14 @@ public interface ByteStore {
     /** The largest number of keys in a batch. */
     int BATCH_KEYS_MAX = 2_048;
 
+    /** The size at which a client ends a request for a batch of puts, and begins another. */
+    int BATCH_BYTES_MAX = 384 << 10;
+
+    /** {@return the approximate size of a put in a batch, with the metadata of its version} */
+    static int batchedBytes(String key, int valueBytes) {
+        return 96 + key.length() + valueBytes;
+    }
+
     /** {@return a number that grows each time the store is dropped, as of when this object was created} */
     default long generation() {
         return 0;

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 abstract class BatchPart<R> extends CoordinatedRequest {
     // Limits the bytes that a batch loads from storage, so that large records do not keep the lane busy.
     private static final int LOADED_BYTES_MAX = 4 << 20;
+    // Has room for a full batch, because all keys of a group are on one lane.
+    private static final int SENT_BYTES_MAX = 3 * BatchRequest.MESSAGE_BYTES_MAX;
 
     /**
      * What all parts of a batch ask for.
@@ -111,7 +113,7 @@ abstract class BatchPart<R> extends CoordinatedRequest {
     }
 
     final boolean hasRoomFor(long moreBytes) {
-        return messageBytes + moreBytes <= BatchRequest.MESSAGE_BYTES_MAX;
+        return moreBytes <= BatchRequest.MESSAGE_BYTES_MAX && messageBytes + moreBytes <= SENT_BYTES_MAX;
     }
 
     /** Appends the default result of the current key, which is replaced if the key reaches its quorum. */

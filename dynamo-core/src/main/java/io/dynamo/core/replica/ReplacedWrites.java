@@ -21,11 +21,11 @@ final class ReplacedWrites {
     /** The number of slots. A full table takes 940 KiB. */
     private static final int ENTRIES = 1 << 14;
 
-    private static final int ENTRIES_PER_PAGE = 8;
+    private static final int ENTRIES_PER_PAGE = 512;
     private static final int LONGS_PER_ENTRY = 7;
 
     // An entry is seven longs: the write id (0, 1), the actor (2 to 4), the counter (5; zero in an empty slot), and the
-    // hash of the store's name (6). A page is allocated on first use, so a node with few writes stays small.
+    // hash of the store's name (6). A page is allocated on first use, so a lane without overwrites stays small.
     private final long[] @Nullable [] pages = new long[ENTRIES / ENTRIES_PER_PAGE][];
 
     /** Adds the versions that a change of a record has replaced. */

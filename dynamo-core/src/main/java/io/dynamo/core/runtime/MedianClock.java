@@ -90,12 +90,12 @@ public final class MedianClock {
 
     /** Returns the earliest time that it may be now (the lower median). It decides whether a key has expired. */
     public long earliestMillis() {
-        return medianOrOwn(runtime.wallMillis(), false);
+        return medianOrOwn(runtime.wallMillis(), monotonicMillis(), false);
     }
 
     /** Returns the latest time that it may be now (the upper median). A new key's time to live counts from it. */
     public long latestMillis() {
-        return medianOrOwn(runtime.wallMillis(), true);
+        return medianOrOwn(runtime.wallMillis(), monotonicMillis(), true);
     }
 
     /** Returns the time in the interval that is nearest to this node's clock. */
@@ -107,15 +107,17 @@ public final class MedianClock {
     public long micros() {
         long ownMicros = runtime.wallMicros();
         long own = TimeUnit.MICROSECONDS.toMillis(ownMicros);
-        long correction = clamp(own, medianOrOwn(own, false), medianOrOwn(own, true)) - own;
+        long now = monotonicMillis();
+        long correction = clamp(own, medianOrOwn(own, now, false), medianOrOwn(own, now, true)) - own;
         return ownMicros + TimeUnit.MILLISECONDS.toMicros(correction);
     }
 
     /** Describes the skew of this node's clock; empty if it is within the limit. */
     public String problem() {
         long own = runtime.wallMillis();
-        long ahead = own - medianOrOwn(own, false);
-        long skew = Math.max(ahead, medianOrOwn(own, true) - own);
+        long now = monotonicMillis();
+        long ahead = own - medianOrOwn(own, now, false);
+        long skew = Math.max(ahead, medianOrOwn(own, now, true) - own);
         return skew == 0
                 ? ""
                 : "its clock is " + skew + " ms " + (skew == ahead ? "ahead of" : "behind")
@@ -124,12 +126,11 @@ public final class MedianClock {
     }
 
     /** Returns the lower or upper median of all clocks, or {@code own} if that is within the allowed skew of it. */
-    private long medianOrOwn(long own, boolean isUpperMedian) {
+    private long medianOrOwn(long own, long now, boolean isUpperMedian) {
         long[] others = sortedOffsetsMillis;
         int rank = (others.length + (isUpperMedian ? 1 : 0)) / 2;
         // The median of all clocks has index rank. If this node's clock lies between others[rank - 1] and others[rank],
         // it is the median itself; otherwise the nearer of those two is.
-        long now = monotonicMillis();
         long below = rank == 0 ? Long.MIN_VALUE : now + others[rank - 1];
         long median = clamp(own, below, rank == others.length ? Long.MAX_VALUE : now + others[rank]);
         return Math.abs(median - own) > skewMillisMax ? median : own;

@@ -86,6 +86,10 @@ public final class VersionSet {
         if (isEmpty()) {
             return other;
         }
+        // The usual write has replaced all that the other replica has.
+        if (!other.context.hasRetries() && isSupersededBy(other)) {
+            return other;
+        }
         List<Version> kept = new ArrayList<>(versions.length + other.versions.length);
         int i = 0;
         int j = 0;
@@ -114,6 +118,16 @@ public final class VersionSet {
             return other;
         }
         return new VersionSet(joined, kept.toArray(Version[]::new));
+    }
+
+    /** Returns whether another set has seen more than this one, and shares no version with what this one has seen. */
+    private boolean isSupersededBy(VersionSet other) {
+        for (Version version : other.versions) {
+            if (context.contains(version.dot())) {
+                return false;
+            }
+        }
+        return other.versions.length > 0 && other.context.covers(context);
     }
 
     /**

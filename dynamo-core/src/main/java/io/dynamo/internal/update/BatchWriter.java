@@ -56,10 +56,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchWriter<V> {
 
-    private static final int BYTES_MAX = 384 << 10;
+    // A client divides a batch among the coordinators, of which there are usually at least three.
+    private static final int BYTES_MAX = 3 * ByteStore.BATCH_BYTES_MAX;
     private static final int VALUE_BYTES_MAX = 16 << 10;
-    // The approximate overhead of a version, in addition to its key and value.
-    private static final int ENTRY_BYTES = 96;
+
     private static final int CONCURRENT_HANDOVERS_MAX = 32;
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     // The read gets a third of the timeout and the write half of it, which leaves time for retries.
@@ -151,7 +151,7 @@ public final class BatchWriter<V> {
         }
         Entry entry = new Entry(key, turn.get(), isUpdate, prepare);
         batch.entries.add(entry);
-        batch.size += ENTRY_BYTES + key.length() + valueBytes;
+        batch.size += ByteStore.batchedBytes(key, valueBytes);
         if (startsBatch) {
             open(batch);
         }

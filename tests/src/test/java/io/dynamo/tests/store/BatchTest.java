@@ -271,6 +271,16 @@ class BatchTest {
     }
 
     @Test
+    void putAll_ofAMegabyteInOneGroup_sendsOnlyBatches() {
+        for (int round = 0; round < 3; round++) {
+            store.putAll(entries(1_000, "x".repeat(1_024))
+                    .map(entry -> Map.entry("{group}" + entry.getKey(), entry.getValue())));
+        }
+
+        assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
+    }
+
+    @Test
     void batch_thatTimesOut_stillReportsTheKeysThatHaveTheirQuorum() {
         List<Put> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
