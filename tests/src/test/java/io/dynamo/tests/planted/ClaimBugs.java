@@ -24,7 +24,17 @@ final class ClaimBugs {
                     .failsTest("ClaimsSimTest", "failedClaim_reportsItsOutcome_andStaysReleased"),
             named("a claim is not synced in a buffered store")
                     .in("RequestOptionResolver", "Math.max(1, durable)", "Math.max(0, durable)")
-                    .failsTest("ClaimsUnderFaultsSimTest", "crashOfOneReplica_erasesNoClaim_whateverTheDurability"),
+                    .failsTest("ClaimsUnderFaultsSimTest", "powerFailure_erasesNoClaim_whateverTheDurability"),
+            named("a crashed replica counts for a claim at once")
+                    .in("CrashCheck", "return !hasPassed();", "return false;")
+                    .failsTest(
+                            "ClaimsUnderFaultsSimTest",
+                            "replicaOnASnapshotThatNobodyRecognizes_isNoPartOfAMajority_untilItIsCompared"),
+            named("a primary does not learn that it serves claims")
+                    .in("RequestOptionResolver", " || pr == RequestOptions.MAJORITY", "")
+                    .failsTest(
+                            "ClaimsUnderFaultsSimTest",
+                            "rollingCrash_failsNoCall_evenAtANodeThatHasNeverCoordinatedOne"),
             named("a claim expires without a margin for wrong clocks")
                     .in("NodeByteStore", "earliestMillis() - skewMillis()", "earliestMillis()")
                     .in("NodeByteStore", "latestMillis() + skewMillis()", "latestMillis()")

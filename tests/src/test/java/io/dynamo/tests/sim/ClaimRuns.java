@@ -5,6 +5,7 @@ import io.dynamo.api.DynamoNode;
 import io.dynamo.api.admin.ClusterChange;
 import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.api.admin.StoreQuorum;
+import io.dynamo.core.ring.ClusterState;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.SimulationProfile;
 import io.dynamo.testkit.internal.VirtualCluster;
@@ -47,6 +48,7 @@ final class ClaimRuns {
     // The node that has lost its data and has neither recovered nor been replaced; empty if there is none.
     private String lost = "";
     private boolean isRemoving;
+    private int step;
 
     private ClaimRuns(long seed) {
         random = new SeededRandom(seed, PROFILE);
@@ -123,9 +125,10 @@ final class ClaimRuns {
                 this::changeN,
                 this::changeN,
                 this::loseDisk,
+                this::restoreSnapshot,
                 this::remove);
         int lullStep = random.happens(0.1) ? STEPS / 2 : -1;
-        for (int step = 0; step < STEPS; step++) {
+        for (step = 0; step < STEPS; step++) {
             for (int call = 0; call < 12; call++) {
                 // Most calls race for the newest keys, and the others revisit older ones.
                 workload.start(random.happens(0.6) ? step + random.below(2) : random.below(step + 1));
@@ -217,6 +220,27 @@ final class ClaimRuns {
             note(lost + " loses its data");
             cluster.wipe(lost);
             cluster.restart(lost);
+        }
+    }
+
+    /** Puts a node on a snapshot that lacks only its last few writes, so that the members may not recognize it. */
+    private void restoreSnapshot() {
+        if (isInMemory || !mayLoseData() || !cluster.members().areSettled()) {
+            return;
+        }
+        ClusterState before = cluster.members().latest();
+        String id = any(before.voters());
+        cluster.snapshotDisk(id);
+        for (int call = 0; call < 8; call++) {
+            workload.start(step + random.below(2));
+            cluster.run(Duration.ofMillis(random.below(40)));
+        }
+        // A snapshot must not predate a membership change.
+        if (cluster.members().latest().number() == before.number()) {
+            lost = id;
+            note(id + " restarts on a snapshot");
+            cluster.restoreDisk(id);
+            cluster.restart(id);
         }
     }
 
