@@ -33,8 +33,7 @@ final class ClaimBugs {
             named("a primary does not learn that it serves claims")
                     .in("RequestOptionResolver", " || pr == RequestOptions.MAJORITY", "")
                     .failsTest(
-                            "ClaimsUnderFaultsSimTest",
-                            "rollingCrash_failsNoCall_evenAtANodeThatHasNeverCoordinatedOne"),
+                            "ClaimsUnderFaultsSimTest", "rollingCrash_failsNoCall_evenAtANodeThatNoMajorityHasNeeded"),
             named("a claim expires without a margin for wrong clocks")
                     .in("NodeByteStore", "earliestMillis() - skewMillis()", "earliestMillis()")
                     .in("NodeByteStore", "latestMillis() + skewMillis()", "latestMillis()")

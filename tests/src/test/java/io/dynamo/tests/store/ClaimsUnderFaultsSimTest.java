@@ -1,6 +1,7 @@
 package io.dynamo.tests.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.dynamo.api.Claims;
@@ -17,7 +18,9 @@ import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -103,12 +106,16 @@ class ClaimsUnderFaultsSimTest {
     }
 
     @Test
-    void rollingCrash_failsNoCall_evenAtANodeThatHasNeverCoordinatedOne() {
-        cluster = SimulatedCluster.start(1, 3, CONFIG);
+    void rollingCrash_failsNoCall_evenAtANodeThatNoMajorityHasNeeded() {
+        cluster = SimulatedCluster.start(
+                1, new TreeMap<>(Map.of("home", 2, "remote", 1)), CONFIG.with("advanced.read.repair-sample", 0));
+        cluster.distance("home", "remote", Duration.ofMillis(50));
+        cluster.run(Duration.ofSeconds(30));
         at("a").claim("key", "one");
-        for (String node : List.of("b", "c", "b")) {
+        for (String node : List.of("c", "b", "c")) {
             cluster.crash(node);
-            assertThat(at("a").owner("key")).contains("one");
+            assertThatCode(() -> assertThat(at("a").owner("key")).contains("one"))
+                    .doesNotThrowAnyException();
             cluster.restart(node);
             cluster.settle();
         }
