@@ -30,7 +30,7 @@ class SkippedPartTest {
     private final Writers writers = new Writers();
 
     private <V> String replace(Class<V> type, String stored, UnaryOperator<V> change) {
-        String store = type.getSimpleName().toLowerCase(Locale.ROOT);
+        String store = type.getSimpleName().replace("[]", "s").toLowerCase(Locale.ROOT);
         Store<String> raw = newNode.store(store, Codec.utf8(), Reconciler.lastWriteWins());
         raw.put("k", stored.replace('\'', '"'));
         oldNode.store(store, Json.codec(type), Reconciler.lastWriteWins()).update("k", old -> old.map(change));
@@ -135,6 +135,20 @@ class SkippedPartTest {
                 }))
                 .isEqualTo("{'deposit':{'cents':4,'kind':'cash'},'note':'a',"
                         + "'payments':[{'id':2,'kind':'card'},{'cents':3,'kind':'cash'}]}");
+    }
+
+    @Test
+    void nullDefault_onAFieldOrInAnArrayAtTheRoot_keepsTheObject() {
+        record Tip(
+                String note,
+
+                @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = Void.class)
+                Runnable payment) {}
+
+        assertThat(replace(Tip.class, "{'note':'a','payment':{'kind':'card'}}", old -> new Tip("b", old.payment)))
+                .isEqualTo("{'note':'b','payment':{'kind':'card'}}");
+        assertThat(replace(Payment[].class, "[{'kind':'card'}]", old -> new Payment[] {old[0], new Cash(1)}))
+                .isEqualTo("[{'kind':'card'},{'cents':1,'kind':'cash'}]");
     }
 
     @Test

@@ -154,9 +154,10 @@ public final class Layout {
                         && Members.allFields(base).anyMatch(field -> !Modifier.isStatic(field.getModifiers())));
         this.mayDiscard = kind == Kind.OBJECT && LenientClasses.mayDiscard(type);
         this.mayReadNull = kind == Kind.OBJECT
-                && parts.stream()
-                        .map(part -> resolve(part.field, Jackson.MAPPER.constructType(type)))
-                        .anyMatch(LenientClasses::mayReadNull);
+                && (LenientClasses.hasMemberWithNullDefault(type)
+                        || parts.stream()
+                                .map(part -> resolve(part.field, Jackson.MAPPER.constructType(type)))
+                                .anyMatch(LenientClasses::mayReadNull));
         this.hasRemovedFields = !Members.removedFields(type).isEmpty();
         if (kind == Kind.FLAT || kind == Kind.OBJECT) {
             parts.forEach(part -> Members.opened(part.field));

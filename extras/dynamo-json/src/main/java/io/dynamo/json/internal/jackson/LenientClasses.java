@@ -28,10 +28,19 @@ final class LenientClasses {
 
     /** Returns whether a type, or an argument of it, has unknown subtypes read as null. */
     static boolean mayReadNull(JavaType type) {
-        return classesIn(type)
-                .flatMap(LenientClasses::lineage)
-                .map(each -> each.getAnnotation(JsonTypeInfo.class))
-                .anyMatch(typed -> typed != null && typed.defaultImpl() == Void.class);
+        return classesIn(type).flatMap(LenientClasses::lineage).anyMatch(LenientClasses::hasNullDefault);
+    }
+
+    /** Returns whether a member of a class has its unknown subtypes read as null. */
+    static boolean hasMemberWithNullDefault(Class<?> type) {
+        return lineage(type)
+                .flatMap(LenientClasses::elements)
+                .anyMatch(element -> !(element instanceof Class) && hasNullDefault(element));
+    }
+
+    private static boolean hasNullDefault(AnnotatedElement element) {
+        JsonTypeInfo typed = element.getAnnotation(JsonTypeInfo.class);
+        return typed != null && typed.defaultImpl() == Void.class;
     }
 
     private static Stream<Class<?>> classesIn(JavaType type) {

@@ -268,10 +268,11 @@ public final class UnknownFields {
         Object value = read(mapper, type, json, found);
         Snapshotter parts = new Snapshotter(/* isCodec= */ mapper != Jackson.MAPPER);
         parts.take(value);
-        if (!parts.isExact()) {
+        boolean mayReadNull = parts.mayReadNull() || (type.isContainerType() && LenientClasses.mayReadNull(type));
+        if (mayReadNull || !parts.isExact()) {
             JsonNode known = written(mapper, type, value);
             JsonNode stored = parse(mapper, json);
-            found.skipped.addAll(SkippedValues.find(mapper.readerFor(type), json, stored, known, parts.mayReadNull()));
+            found.skipped.addAll(SkippedValues.find(mapper.readerFor(type), json, stored, known, mayReadNull));
             Function<JsonNode, Optional<Set<String>>> reread = altered -> reread(mapper, type, altered, json, known);
             for (var name : UnknownTypeNames.find(
                     stored, known, altered -> reread.apply(altered).isPresent())) {
