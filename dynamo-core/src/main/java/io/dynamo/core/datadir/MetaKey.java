@@ -19,7 +19,7 @@ public record MetaKey(String name) {
     /** The {@link RecoveryState}. */
     public static final MetaKey RECOVERY = new MetaKey("behind");
 
-    /** Exists once this node has served a claim: the incarnation that was last closed; see {@link CrashCheck}. */
+    /** The start of the last incarnation that was closed cleanly; see {@link CrashCheck}. */
     public static final MetaKey CLOSED = new MetaKey("closed");
 
     /** The cluster state, with the id of the cluster. */

@@ -52,8 +52,7 @@ final class RequestOptionResolver {
         int prMin = options.primary() == PrimaryNeed.ALWAYS ? 1 : 0;
         int pr = Math.max(prMin, primaryCount("pr", options.pr(), prDefault, quorum.n(), members));
         boolean isPrDefault = isByCall && options.pr() == null && options.primary() == PrimaryNeed.BY_DEFAULT;
-        // Each primary must learn that it serves claims, so that it checks its data after a crash.
-        boolean askAll = options.askAll() || storeDefaults.askAll() || pr == RequestOptions.MAJORITY;
+        boolean askAll = options.askAll() || storeDefaults.askAll();
         return new ReadPlan(
                 including(r, pr, quorum.n(), members),
                 pr,

@@ -85,7 +85,7 @@ public final class ReplicaLookup implements OwnedKeys {
                 .filter(primary -> !primary.isSelf() && !primary.isRemoved() && !primary.hasAcceptedUs())
                 .findFirst()
                 .map(primary -> "it has not reached node " + primary.id() + " since it started, so its data may be an"
-                        + " old copy: start that node, or remove it if it is lost")
+                        + " old copy: start or reconnect that node, or remove it if it is lost")
                 .orElse("");
     }
 

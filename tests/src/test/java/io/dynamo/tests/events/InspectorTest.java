@@ -86,7 +86,9 @@ class InspectorTest {
             cluster.network.lose(message -> message.to().equals("c"));
             cluster.text("a").put("k", "one", Context.none());
             cluster.network.heal();
-            cluster.restart("a");
+            cluster.stop("a");
+            cluster.start("a");
+            cluster.link();
             for (String id : List.of("a", "b", "c")) {
                 StagingInspector.of(cluster.node(id)).postponeComparisons(partition, Duration.ofSeconds(40));
             }

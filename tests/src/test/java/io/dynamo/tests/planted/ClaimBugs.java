@@ -30,8 +30,8 @@ final class ClaimBugs {
                     .failsTest(
                             "ClaimsUnderFaultsSimTest",
                             "replicaOnASnapshotThatNobodyRecognizes_isNoPartOfAMajority_untilItIsCompared"),
-            named("a primary does not learn that it serves claims")
-                    .in("RequestOptionResolver", " || pr == RequestOptions.MAJORITY", "")
+            named("a crashed replica waits for a claim before it is checked")
+                    .in("NodeCore", "services.crashCheck().start();", "")
                     .failsTest(
                             "ClaimsUnderFaultsSimTest", "rollingCrash_failsNoCall_evenAtANodeThatNoMajorityHasNeeded"),
             named("a claim expires without a margin for wrong clocks")

@@ -89,8 +89,7 @@ class DeleteTest {
         story.silently(() -> story.cluster.run(Duration.ofMinutes(2)));
         disks();
         story.narrate(third + " comes back and gets the missed delete. Now the tombstone is purged.");
-        story.cluster.restart(third);
-        story.cluster.settle();
+        story.restart(third);
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.get(third, KEY, Option.r(1));
@@ -133,8 +132,7 @@ class DeleteTest {
             return false;
         });
         story.narrate(third + " comes back and gets the hint. Then the tombstone is purged.");
-        story.cluster.restart(third);
-        story.cluster.settle();
+        story.restart(third);
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.narrate("The cart is filled again.");
@@ -163,8 +161,7 @@ class DeleteTest {
         disks();
         story.narrate(fallback
                 + " comes back and delivers the hint, which the newer delete covers. Then the tombstone is purged.");
-        story.cluster.restart(fallback);
-        story.cluster.settle();
+        story.restart(fallback);
         story.cluster.run(LONG_ENOUGH);
         disks();
         story.get(third, KEY, Option.r(1));
@@ -225,9 +222,8 @@ class DeleteTest {
     private void restartWith(List<String> members) {
         ClusterState all = story.cluster.members().latest();
         story.silently(() -> {
-            // A clean stop loses nothing.
-            story.cluster.ids().forEach(id -> story.cluster.machine(id).disk.syncAll());
-            story.cluster.ids().forEach(story.cluster::crash);
+            story.cluster.ids().forEach(story.cluster::stop);
+            story.cluster.run(Duration.ofSeconds(1));
             members.forEach(id -> story.cluster.machine(id).disk.writeInitialBatch(OtherMembers.of(all, members)));
             members.forEach(story.cluster::restart);
             story.cluster.run(Duration.ofSeconds(10));
@@ -249,7 +245,7 @@ class DeleteTest {
         restartWith(three);
         Context seen = story.put(first, KEY, "book", Context.none(), Option.w(3));
         story.narrate(fallback + " is down when the book is deleted.");
-        story.cluster.crash(fallback);
+        story.cluster.stop(fallback);
         story.silently(() -> story.cluster.run(Duration.ofSeconds(6)));
         story.delete(first, KEY, seen);
         story.narrate(third + " becomes a member and replaces " + fallback

@@ -197,6 +197,17 @@ final class Transcript {
         text.setLength(end);
     }
 
+    /** Restarts a crashed node, and waits for the cluster. Leaves out the comparisons that find nothing. */
+    void restart(String id) {
+        int start = text.length();
+        cluster.restart(id);
+        cluster.settle();
+        text.replace(
+                start,
+                text.length(),
+                text.substring(start).replaceAll("(?m)^.*: (compare the Merkle roots.*|equal)\n", ""));
+    }
+
     /** Frames in flight arrive before the story continues. */
     void quiet() {
         cluster.run(Duration.ofMillis(300));

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,7 +99,9 @@ class ClaimsUnderFaultsSimTest {
 
         assertThatExceptionOfType(QuorumException.class)
                 .isThrownBy(() -> at(coordinator).claim("key-0", "two"))
-                .withMessageContaining("may have lost writes in a crash");
+                .withMessageContaining("it has crashed");
+        assertThat(cluster.await(cluster.open("a").admin().status(), LIMIT).getNotesList())
+                .anyMatch(note -> note.getDescription().startsWith("b has restarted"));
         cluster.reconnectAll();
         cluster.settle();
         cluster.crash("c");
@@ -147,6 +150,20 @@ class ClaimsUnderFaultsSimTest {
         cluster.run(Duration.ofSeconds(5));
 
         assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstClaim_needsOnlyAMajority_afterAnEarlierRestart(boolean isCrash) {
+        cluster = SimulatedCluster.start(1, 3, CONFIG);
+        Consumer<String> end = isCrash ? cluster::crash : cluster::stop;
+        end.accept("a");
+        cluster.run(Duration.ofSeconds(1));
+        cluster.restart("a");
+        cluster.settle();
+        cluster.stop("b");
+
+        assertThat(KEYS).allMatch(key -> at("a").claim(key, "one"));
     }
 
     @Test

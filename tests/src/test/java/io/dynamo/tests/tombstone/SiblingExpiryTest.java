@@ -167,8 +167,10 @@ class SiblingExpiryTest {
         var brief = new PutReplicaRequest("notes", new byte[] {'k'}, cluster.held("a", "k"), false);
         var longer = new PutReplicaRequest("notes", new byte[] {'k'}, cluster.held("b", "k"), false);
         // The coordinators forget that the others have missed these writes.
-        cluster.restart("a");
-        cluster.restart("b");
+        for (String id : List.of("a", "b")) {
+            cluster.stop(id);
+            cluster.start(id);
+        }
         cluster.network.heal();
         cluster.link();
         cluster.inject("a", "b", brief);
