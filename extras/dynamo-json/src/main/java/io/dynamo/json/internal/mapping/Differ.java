@@ -267,7 +267,7 @@ final class Differ {
         }
         Map<@Nullable Object, @Nullable Object> copy =
                 type.hasRawClass(Map.class) && !type.getKeyType().isEnumType()
-                        ? new LinkedHashMap<>(2 * wanted.keys.length)
+                        ? LinkedHashMap.newLinkedHashMap(wanted.keys.length)
                         : Jackson.MAPPER.readValue("{}", type);
         IntFunction<String> oldName = index -> nameOf(oldKeys[index]);
         BiConsumer<@Nullable Object, @Nullable Object> put = (key, value) -> {
@@ -310,7 +310,7 @@ final class Differ {
             }
         }
         Collection<@Nullable Object> copy = type.hasRawClass(Set.class)
-                ? new LinkedHashSet<>(2 * wanted.parts.length)
+                ? LinkedHashSet.newLinkedHashSet(wanted.parts.length)
                 : Jackson.MAPPER.readValue("[]", type);
         IntFunction<String> oldName = index -> Jackson.text(Jackson.tree(type.getContentType(), reuse(old[index])));
         inStoredOrder(old.length, matching, oldName, added, index -> copy.add(reuse(old[index])), element -> {

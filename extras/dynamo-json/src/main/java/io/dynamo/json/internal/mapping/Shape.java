@@ -372,7 +372,10 @@ sealed interface Shape {
         }
 
         private static void addAll(Edit edit, StoredNode stored, JsonNode elements) {
-            elements.forEach(added -> edit.set(stored.child(Jackson.text(added)), StoredForm.ELEMENT));
+            String parent = stored.path();
+            for (JsonNode added : elements) {
+                edit.set(Document.path(parent, Jackson.text(added)), StoredForm.ELEMENT);
+            }
         }
 
         private static Set<String> texts(JsonNode elements, Function<String, String> normalize) {
