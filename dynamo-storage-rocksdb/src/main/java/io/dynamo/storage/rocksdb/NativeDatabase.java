@@ -195,6 +195,11 @@ final class NativeDatabase {
         return db.getLongProperty(handle(KeySpace.RECORDS), "rocksdb.live-blob-file-size");
     }
 
+    /** Returns the number of failed flushes and compactions. RocksDB counts all of them in its default column family. */
+    long backgroundErrors() throws RocksDBException {
+        return db.getLongProperty("rocksdb.background-errors");
+    }
+
     /** Closes the database, then releases its native objects, even if closing fails. */
     void close() throws RocksDBException {
         db.cancelAllBackgroundWork(/* wait= */ true);

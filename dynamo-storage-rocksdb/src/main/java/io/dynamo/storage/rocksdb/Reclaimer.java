@@ -119,9 +119,10 @@ final class Reclaimer {
                 executor.scheduleWithFixedDelay(this::compactIfDue, ROUND_SECONDS, ROUND_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Cancels a running compaction, and waits for its end. */
+    /** Cancels a running compaction or flush, and waits for its end. RocksDB starts no background work afterwards. */
     void stop() {
         options.setCanceled(true);
+        db.cancelAllBackgroundWork(/* wait= */ false); // a flush may wait for a compaction that lacks space
         executor.shutdown();
         Uninterruptibles.await(() -> executor.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
         options.close();

@@ -55,18 +55,27 @@ final class RocksDbStatistics {
                 Stream.of("live.sst.files.size", "live.blob.file.size", "cur.size.all.mem.tables")
                         .mapToLong(name -> stats.getOrDefault(name, 0L))
                         .sum());
-        stats.put("background.errors", property(database, KeySpace.META, "background-errors"));
+        stats.put("background.errors", orUnknown(database::backgroundErrors));
         stats.put("io.errors", database.ioErrors.get());
         stats.put("block.cache.bytes", database.cache.getUsage());
         stats.put("sequence", database.db().getLatestSequenceNumber());
     }
 
-    /** Returns a RocksDB property, or -1 if it cannot be read: collecting metrics must never fail. */
     private static long property(NativeDatabase database, KeySpace space, String name) {
+        return orUnknown(() -> database.db().getLongProperty(database.handle(space), "rocksdb." + name));
+    }
+
+    /** Returns -1 for a figure that cannot be read: collecting metrics must never fail. */
+    private static long orUnknown(Figure figure) {
         try {
-            return database.db().getLongProperty(database.handle(space), "rocksdb." + name);
+            return figure.read();
         } catch (RocksDBException e) {
             return -1;
         }
+    }
+
+    @FunctionalInterface
+    private interface Figure {
+        long read() throws RocksDBException;
     }
 }

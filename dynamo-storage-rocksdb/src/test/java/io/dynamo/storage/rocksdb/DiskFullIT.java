@@ -3,19 +3,36 @@ package io.dynamo.storage.rocksdb;
 import static io.dynamo.storage.rocksdb.Engines.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import io.dynamo.testsupport.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assumptions;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** Fills the disk, using a small file system. Needs the permission to mount one. */
 @Timeout(120)
@@ -23,32 +40,33 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskFullIT {
 
     @TempDir
-    private Path temporary;
+    private Path disk;
 
-    @Test
-    void diskFull_refusesWrites_servesReads_andLosesNothing() throws Exception {
-        Path disk = Files.createDirectory(temporary.resolve("disk"));
-        boolean mounted = Engines.run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString());
-        if (!mounted) {
-            System.out.println("DiskFullIT: skipped, this user may not mount a file system");
-        }
-        Assumptions.assumeTrue(mounted, "this user may not mount a file system");
-        try {
-            fillAndReopen(disk);
-        } finally {
-            assertThat(Engines.run("umount", "-l", disk.toString())).isTrue();
-        }
+    @BeforeEach
+    void mount() throws InterruptedException {
+        assumeTrue(
+                Engines.run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString()),
+                "this user may not mount a file system");
     }
 
-    private static void fillAndReopen(Path disk) throws Exception {
-        // After the reopen, a compaction may copy all 16 MiB of data. That must not fill the disk again.
-        Path ballast = Files.write(disk.resolve("ballast"), new byte[48 << 20]);
+    @AfterEach
+    void unmount() throws InterruptedException {
+        var _ = Engines.run("umount", "-l", disk.toString());
+    }
+
+    /** Large values outrun the flush, so that RocksDB has stalled the write when the flush fails. */
+    @ParameterizedTest
+    @CsvSource({"4096, 16", "524288, 12"})
+    void diskFull_refusesWrites_servesReads_andLosesNothing(int valueBytes, int freeMebibytes) throws Exception {
+        byte[] value = random(valueBytes);
+        // After the reopen, a compaction may copy all data. That must not fill the disk again.
+        Path ballast = Files.write(disk.resolve("ballast"), new byte[(64 - freeMebibytes) << 20]);
         int written = 0;
         try (StorageEngine engine = Engines.open(disk.resolve("data"), "write-buffer", "4MiB")) {
             StorageException failure = null;
             while (failure == null) {
                 try {
-                    Engines.write(engine, batch(written), Durability.SYNC);
+                    Engines.write(engine, batch(written, value), Durability.SYNC);
                     written++;
                 } catch (StorageException e) {
                     failure = e;
@@ -56,7 +74,7 @@ class DiskFullIT {
                 assertThat(written).as("writes that fit").isLessThan(20_000);
             }
             assertThat(failure).hasMessageContaining("the disk is full").hasMessageContaining("open the engine again");
-            assertThatThrownBy(() -> Engines.write(engine, batch(0), Durability.SYNC))
+            assertThatThrownBy(() -> Engines.write(engine, batch(0, value), Durability.SYNC))
                     .isInstanceOf(StorageException.class)
                     .hasMessageContaining("accepts no writes after a failed write")
                     .hasMessageContaining("nothing was written");
@@ -71,14 +89,81 @@ class DiskFullIT {
                         .as("acknowledged write %s", i)
                         .isNotNull();
             }
-            Engines.write(engine, batch(0), Durability.SYNC);
+            Engines.write(engine, batch(0, value), Durability.SYNC);
         }
         System.out.println("DiskFullIT: " + written + " acknowledged writes until the disk was full, 0 lost");
     }
 
-    private static WriteBatch batch(int i) {
-        byte[] value = new byte[4_096];
-        new java.util.Random(i).nextBytes(value);
+    /** A failed compaction does not end writing at once: RocksDB stalls the writes when too many files wait for it. */
+    @Test
+    void compactionWithoutSpace_failsTheStalledWrite_andIsCounted() throws Exception {
+        NativeLibrary.load("");
+        RocksDbSettings settings = new RocksDbSettings(disk.resolve("data"), 1 << 20, 64 << 20, 32, 1, 1 << 20, "");
+        NativeDatabase database = NativeDatabase.open(settings, RollbackCheck.beforeOpen(settings));
+        try {
+            stallWrites(database);
+            CompletableFuture<Void> write = CompletableFuture.runAsync(() -> assertThatThrownBy(
+                            () -> database.db().put(bytes("k"), bytes("v")))
+                    .extracting(e -> database.recordFailure("commit", e).getMessage(), STRING)
+                    .contains("the disk is full"));
+            WriteStallMonitor monitor = new WriteStallMonitor(database, settings.path());
+            monitor.check();
+            monitor.check();
+            assertThat(write.copy().orTimeout(200, TimeUnit.MILLISECONDS))
+                    .as("a stall without an error lasts")
+                    .failsWithin(ChildProcess.MAX_WAIT)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(TimeoutException.class);
+
+            Files.write(disk.resolve("ballast"), new byte[(int) disk.toFile().getUsableSpace() - (1 << 20)]);
+            database.db().resumeAllCompactions();
+
+            ChildProcess.patiently("the end of the write").until(() -> {
+                monitor.check();
+                return write.isDone();
+            });
+            assertThat(write).isCompleted();
+            Map<String, Long> statistics = new HashMap<>();
+            RocksDbStatistics.read(database, statistics);
+            assertThat(statistics.get("background.errors")).isPositive();
+        } finally {
+            try {
+                database.close();
+            } catch (RocksDBException e) {
+                assertThat(e).hasMessageContaining("No space left");
+            }
+        }
+    }
+
+    /** Flushes two overlapping files, at which writes stop until a compaction has merged them. */
+    private static void stallWrites(NativeDatabase database) throws RocksDBException {
+        RocksDB db = database.db();
+        ColumnFamilyHandle records = database.handle(KeySpace.RECORDS);
+        db.abortAllCompactions();
+        db.setOptions(
+                records,
+                MutableColumnFamilyOptions.builder()
+                        .setLevel0FileNumCompactionTrigger(2)
+                        .setLevel0SlowdownWritesTrigger(2)
+                        .setLevel0StopWritesTrigger(2)
+                        .build());
+        try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
+            for (int file = 0; file < 2; file++) {
+                for (int i = 0; i < 500; i++) {
+                    db.put(records, bytes("k" + i + "-" + file), random(4_096));
+                }
+                db.flush(flush, records);
+            }
+        }
+    }
+
+    private static WriteBatch batch(int i, byte[] value) {
         return new WriteBatch().put(KeySpace.RECORDS, bytes("k" + i), value);
+    }
+
+    private static byte[] random(int length) {
+        byte[] value = new byte[length];
+        new Random(length).nextBytes(value);
+        return value;
     }
 }

@@ -1,0 +1,71 @@
+package io.dynamo.storage.rocksdb;
+
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fails a write that waits for space on a full disk. RocksDB stalls writes while its flushes or compactions are behind.
+ * If one of those fails for lack of space, the stall lasts until somebody frees some, and the engine could neither
+ * report the full disk nor close. Only the end of RocksDB's background work releases such a write.
+ */
+final class WriteStallMonitor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WriteStallMonitor.class);
+    private static final long INTERVAL_MILLIS = 500;
+
+    private final NativeDatabase database;
+    private final Thread thread;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+
+    // RocksDB may have recovered from the errors before a stall, so those do not count.
+    private long errorsBeforeStall;
+    private long lastSequence = -1;
+
+    WriteStallMonitor(NativeDatabase database, Path path) {
+        this.database = database;
+        thread = new Thread(null, this::run, "dynamo-rocksdb-monitor " + path, 0, false);
+        thread.setDaemon(true);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void stop() {
+        stopped.countDown();
+        Uninterruptibles.await(thread::join);
+    }
+
+    private void run() {
+        try {
+            while (!stopped.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+                check();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends the background work if it has failed during a stall, and no write has succeeded since the last check. */
+    void check() {
+        RocksDB db = database.db();
+        try {
+            // Read first, so that the error of a stall that begins right now is not taken for an earlier one.
+            long errors = database.backgroundErrors();
+            long sequence = db.getLatestSequenceNumber();
+            if (db.getLongProperty("rocksdb.is-write-stopped") == 0) {
+                errorsBeforeStall = errors;
+            } else if (errors > errorsBeforeStall && sequence == lastSequence) {
+                db.cancelAllBackgroundWork(/* wait= */ false);
+            }
+            lastSequence = sequence;
+        } catch (RocksDBException e) {
+            LOG.debug("could not check for a write stall", e);
+        }
+    }
+}
