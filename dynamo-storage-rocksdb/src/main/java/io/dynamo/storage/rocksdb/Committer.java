@@ -294,6 +294,10 @@ final class Committer implements Runnable {
             }
             if (merged.count() > 0) {
                 database.db().write(sync ? database.syncedWriteOptions : database.bufferedWriteOptions, merged);
+                // Checked after the write, which throws if the background work has failed for any other reason.
+                if (database.hasStoppedWaitingForSpace()) {
+                    failure = new StorageException("a compaction failed in " + path + RocksDbErrors.DISK_FULL, null);
+                }
             } else if (sync) {
                 database.db().syncWal();
             }

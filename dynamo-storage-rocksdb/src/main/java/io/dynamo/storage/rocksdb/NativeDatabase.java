@@ -75,6 +75,8 @@ final class NativeDatabase {
     // The minute of the last I/O error. Only the first one of each minute is logged.
     private final AtomicLong loggedMinute = new AtomicLong(Long.MIN_VALUE);
 
+    private volatile boolean hasStoppedWaitingForSpace;
+
     final AtomicLong ioErrors = new AtomicLong();
 
     /** Completes with the first damage that is found. */
@@ -198,6 +200,16 @@ final class NativeDatabase {
     /** Returns the number of failed flushes and compactions. RocksDB counts all of them in its default column family. */
     long backgroundErrors() throws RocksDBException {
         return db.getLongProperty("rocksdb.background-errors");
+    }
+
+    /** Ends RocksDB's background work for good, because nothing else releases a write that it has stopped. */
+    void stopWaitingForSpace() {
+        hasStoppedWaitingForSpace = true;
+        db.cancelAllBackgroundWork(/* wait= */ false);
+    }
+
+    boolean hasStoppedWaitingForSpace() {
+        return hasStoppedWaitingForSpace;
     }
 
     /** Closes the database, then releases its native objects, even if closing fails. */

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fails a write that waits for space on a full disk. RocksDB stalls writes while its flushes or compactions are behind.
- * If one of those fails for lack of space, the stall lasts until somebody frees some, and the engine could neither
- * report the full disk nor close. Only the end of RocksDB's background work releases such a write.
+ * Keeps writes from waiting for space on a full disk. RocksDB stalls writes while its flushes or compactions are behind:
+ * it first throttles them, and then stops them. If that work fails for lack of space, the stall lasts until somebody
+ * frees some, and the engine could neither report the full disk nor close.
  */
 final class WriteStallMonitor {
 
@@ -24,7 +24,7 @@ final class WriteStallMonitor {
 
     // RocksDB may have recovered from the errors before a stall, so those do not count.
     private long errorsBeforeStall;
-    private long lastSequence = -1;
+    private boolean hasFailedInStall;
 
     WriteStallMonitor(NativeDatabase database, Path path) {
         this.database = database;
@@ -51,19 +51,19 @@ final class WriteStallMonitor {
         }
     }
 
-    /** Ends the background work if it has failed during a stall, and no write has succeeded since the last check. */
-    void check() {
+    /** Gives up if background work has failed during a stall, and the stall lasts until the next check. */
+    private void check() {
         RocksDB db = database.db();
         try {
             // Read first, so that the error of a stall that begins right now is not taken for an earlier one.
             long errors = database.backgroundErrors();
-            long sequence = db.getLatestSequenceNumber();
-            if (db.getLongProperty("rocksdb.is-write-stopped") == 0) {
+            if (db.getLongProperty("rocksdb.is-write-stopped") == 0
+                    && db.getLongProperty("rocksdb.actual-delayed-write-rate") == 0) {
                 errorsBeforeStall = errors;
-            } else if (errors > errorsBeforeStall && sequence == lastSequence) {
-                db.cancelAllBackgroundWork(/* wait= */ false);
+            } else if (hasFailedInStall) {
+                database.stopWaitingForSpace();
             }
-            lastSequence = sequence;
+            hasFailedInStall = errors > errorsBeforeStall;
         } catch (RocksDBException e) {
             LOG.debug("could not check for a write stall", e);
         }

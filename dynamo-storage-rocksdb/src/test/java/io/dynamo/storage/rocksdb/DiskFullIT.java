@@ -3,7 +3,6 @@ package io.dynamo.storage.rocksdb;
 import static io.dynamo.storage.rocksdb.Engines.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.spi.Durability;
@@ -11,23 +10,23 @@ import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
-import io.dynamo.testsupport.ChildProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -94,49 +93,38 @@ class DiskFullIT {
         System.out.println("DiskFullIT: " + written + " acknowledged writes until the disk was full, 0 lost");
     }
 
-    /** A failed compaction does not end writing at once: RocksDB stalls the writes when too many files wait for it. */
-    @Test
-    void compactionWithoutSpace_failsTheStalledWrite_andIsCounted() throws Exception {
-        NativeLibrary.load("");
-        RocksDbSettings settings = new RocksDbSettings(disk.resolve("data"), 1 << 20, 64 << 20, 32, 1, 1 << 20, "");
-        NativeDatabase database = NativeDatabase.open(settings, RollbackCheck.beforeOpen(settings));
-        try {
-            stallWrites(database);
-            CompletableFuture<Void> write = CompletableFuture.runAsync(() -> assertThatThrownBy(
-                            () -> database.db().put(bytes("k"), bytes("v")))
-                    .extracting(e -> database.recordFailure("commit", e).getMessage(), STRING)
-                    .contains("the disk is full"));
-            WriteStallMonitor monitor = new WriteStallMonitor(database, settings.path());
-            monitor.check();
-            monitor.check();
-            assertThat(write.copy().orTimeout(200, TimeUnit.MILLISECONDS))
-                    .as("a stall without an error lasts")
-                    .failsWithin(ChildProcess.MAX_WAIT)
-                    .withThrowableThat()
-                    .withCauseInstanceOf(TimeoutException.class);
+    /** A failed compaction does not end writing: RocksDB throttles the writes when files pile up, and later stops them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void compactionWithoutSpace_failsTheWritesThatItHoldsBack(boolean isStopped) throws Exception {
+        var settings = new RocksDbSettings(disk.resolve("data"), 1 << 20, 64 << 20, 32, 100, 1 << 20, "");
+        try (RocksDbStorageEngine engine = RocksDbStorageEngine.open(settings)) {
+            holdBackWrites(engine.database(), isStopped);
+            CompletableFuture<?> writer = CompletableFuture.runAsync(() -> {
+                while (true) {
+                    Engines.write(engine, batch(0, bytes("v")), Durability.SYNC);
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                }
+            });
+            assertThat(writer)
+                    .as("without an error, nothing fails")
+                    .failsWithin(Duration.ofMillis(1_500))
+                    .withThrowableOfType(TimeoutException.class);
 
             Files.write(disk.resolve("ballast"), new byte[(int) disk.toFile().getUsableSpace() - (1 << 20)]);
-            database.db().resumeAllCompactions();
+            engine.database().db().resumeAllCompactions();
 
-            ChildProcess.patiently("the end of the write").until(() -> {
-                monitor.check();
-                return write.isDone();
-            });
-            assertThat(write).isCompleted();
-            Map<String, Long> statistics = new HashMap<>();
-            RocksDbStatistics.read(database, statistics);
-            assertThat(statistics.get("background.errors")).isPositive();
-        } finally {
-            try {
-                database.close();
-            } catch (RocksDBException e) {
-                assertThat(e).hasMessageContaining("No space left");
-            }
+            assertThat(writer)
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("the disk is full");
+            assertThat(engine.statistics().get("background.errors")).isPositive();
+            assertThat(engine.get(KeySpace.RECORDS, bytes("k0-0"))).isNotNull();
         }
     }
 
-    /** Flushes two overlapping files, at which writes stop until a compaction has merged them. */
-    private static void stallWrites(NativeDatabase database) throws RocksDBException {
+    /** Flushes two overlapping files, at which writes are held back until a compaction has merged them. */
+    private static void holdBackWrites(NativeDatabase database, boolean isStopped) throws RocksDBException {
         RocksDB db = database.db();
         ColumnFamilyHandle records = database.handle(KeySpace.RECORDS);
         db.abortAllCompactions();
@@ -145,7 +133,7 @@ class DiskFullIT {
                 MutableColumnFamilyOptions.builder()
                         .setLevel0FileNumCompactionTrigger(2)
                         .setLevel0SlowdownWritesTrigger(2)
-                        .setLevel0StopWritesTrigger(2)
+                        .setLevel0StopWritesTrigger(isStopped ? 2 : 36)
                         .build());
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
             for (int file = 0; file < 2; file++) {
