@@ -16,8 +16,8 @@ import java.util.Optional;
  * <p>A key never has two owners at once, as long as a majority of its {@linkplain io.dynamo.api primary replicas} keep
  * their data and the nodes' clocks stay within {@code clock.skew-max}. Every call needs such a majority, and throws
  * {@link QuorumException} without it. A node counts only once it has reached the other primary replicas since it
- * started; after a crash, only once it is ready, unless all of them answer. The settings and options {@code pr} and {@code pw} have no effect, and {@code r}
- * and {@code w} can only add replicas.
+ * started. After a crash, it must also have compared its data with theirs, unless all of them answer. The settings and
+ * options {@code pr} and {@code pw} have no effect, and {@code r} and {@code w} can only add replicas.
  *
  * <p>A call that fails with the outcome {@link Outcome#UNKNOWN} may still take effect. Repeat it with the same
  * arguments, through any node or client and at any time; it needs no write id. A call that finds an unfinished one

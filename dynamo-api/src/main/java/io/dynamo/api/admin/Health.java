@@ -18,8 +18,8 @@ import java.util.List;
  *     with in-memory storage does at every restart. For a member whose data is intact, and for a client, this equals
  *     {@code serving}
  * @param ready whether another node can be stopped safely. This requires that all members are connected and can store
- *     writes, that no member is recovering or checking its data or has hints for a member that is back up, and that no partition is
- *     being moved. A node is also not ready while its clock differs from the members' median by more than
+ *     writes, that no member is recovering or checking its data or has hints for a member that is back up, and that no
+ *     partition is being moved. A node is also not ready while its clock differs from the members' median by more than
  *     {@code clock.skew-max}
  * @param missing the ids of the members without a working connection
  * @param problem why the node is not live or not ready, as human-readable text; empty if all is well

@@ -16,7 +16,8 @@ public interface StagingInspector extends NodeInspector {
 
     /**
      * Keeps this node from starting its regular comparisons of a partition, so that a difference can be examined before
-     * it is repaired. Call it on every primary. It does not affect {@link #compareNow} or the checks after a loss or a crash, and ends with a restart.
+     * it is repaired. Call it on every primary. It does not affect {@link #compareNow} or the checks after a loss
+     * or a crash, and ends with a restart.
      *
      * @param time how long, from now, at most a day; zero resumes the comparisons
      * @throws IllegalArgumentException if there is no such partition, or the time is out of range

@@ -197,7 +197,7 @@ final class NativeDatabase {
         return db.getLongProperty(handle(KeySpace.RECORDS), "rocksdb.live-blob-file-size");
     }
 
-    /** Returns the number of failed flushes and compactions. RocksDB counts all of them in its default column family. */
+    /** Returns the number of failed flushes and compactions. RocksDB counts them in its default column family. */
     long backgroundErrors() throws RocksDBException {
         return db.getLongProperty("rocksdb.background-errors");
     }

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps writes from waiting for space on a full disk. RocksDB stalls writes while its flushes or compactions are behind:
- * it first throttles them, and then stops them. If that work fails for lack of space, the stall lasts until somebody
- * frees some, and the engine could neither report the full disk nor close.
+ * Keeps writes from waiting for space on a full disk. RocksDB stalls writes while its flushes or compactions are
+ * behind: it first throttles them, and then stops them. If that work fails for lack of space, the stall lasts until
+ * somebody frees some, and the engine could neither report the full disk nor close.
  */
 final class WriteStallMonitor {
 

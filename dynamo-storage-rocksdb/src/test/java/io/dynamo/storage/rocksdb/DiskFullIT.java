@@ -93,7 +93,7 @@ class DiskFullIT {
         System.out.println("DiskFullIT: " + written + " acknowledged writes until the disk was full, 0 lost");
     }
 
-    /** A failed compaction does not end writing: RocksDB throttles the writes when files pile up, and later stops them. */
+    /** After a failed compaction, RocksDB throttles the writes when files pile up, and later stops them. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void compactionWithoutSpace_failsTheWritesThatItHoldsBack(boolean isStopped) throws Exception {
