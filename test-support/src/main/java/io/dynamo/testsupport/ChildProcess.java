@@ -85,7 +85,15 @@ public class ChildProcess implements AutoCloseable {
 
     /** Waits for the end of a process that may take longer than {@link #MAX_WAIT}. */
     public final int exitCode(Duration limit) {
-        assertThat(process.onExit()).as(this::output).succeedsWithin(limit);
+        try {
+            // Not onExit(), which needs the common pool. On two cores, a test may occupy its only thread.
+            assertThat(process.waitFor(limit))
+                    .as(() -> "the process has ended within " + limit + ", after this output:\n" + output())
+                    .isTrue();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted while waiting for a process", e);
+        }
         return process.exitValue();
     }
 

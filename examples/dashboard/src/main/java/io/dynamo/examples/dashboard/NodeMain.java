@@ -92,7 +92,8 @@ final class NodeMain implements NodeControl {
 
     /** Closes the node, and deletes the cluster's directory once the other nodes have had time to close too. */
     private void end(Path directory) {
-        CompletableFuture.runAsync(node::close)
+        // On a thread of its own: if closing hangs, it must not occupy the common pool, which runs the next step.
+        CompletableFuture.runAsync(node::close, Thread.ofPlatform()::start)
                 .completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
                 .thenRunAsync(
                         () -> Directories.delete(directory),
