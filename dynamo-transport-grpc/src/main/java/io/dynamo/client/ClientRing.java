@@ -3,15 +3,11 @@ package io.dynamo.client;
 import io.dynamo.client.proto.Member;
 import io.dynamo.client.proto.RingResponse;
 import io.dynamo.spi.Address;
-import io.dynamo.spi.internal.Hashes;
-import io.dynamo.spi.internal.KeyGroups;
-import java.nio.ByteBuffer;
+import io.dynamo.spi.internal.KeyHasher;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -55,11 +51,12 @@ record ClientRing(
 
     /** Returns the preference list of a key (Dynamo §4.3). */
     List<Address> preferenceList(String key) {
-        return preferenceList(key, Hashes.md5());
+        return preferenceList(key, new KeyHasher());
     }
 
-    List<Address> preferenceList(String key, MessageDigest md5) {
-        return partitions.get(partition(key, md5));
+    List<Address> preferenceList(String key, KeyHasher hasher) {
+        long position = hasher.hash(key.getBytes(StandardCharsets.UTF_8)).position();
+        return partitions.get(KeyHasher.partition(position, partitions.size()));
     }
 
     /** Moves the nodes of the client's zone to the front, in their order, and returns how many there are. */
@@ -71,13 +68,5 @@ record ClientRing(
             }
         }
         return moved;
-    }
-
-    private int partition(String key, MessageDigest md5) {
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        // A key with a group is placed by its group, so that these keys share a partition.
-        long position = ByteBuffer.wrap(md5.digest(Objects.requireNonNullElse(KeyGroups.of(bytes), bytes)))
-                .getLong();
-        return (int) Math.unsignedMultiplyHigh(position, partitions.size());
     }
 }

@@ -1,8 +1,7 @@
 package io.dynamo.client;
 
 import io.dynamo.spi.Address;
-import io.dynamo.spi.internal.Hashes;
-import java.security.MessageDigest;
+import io.dynamo.spi.internal.KeyHasher;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -54,9 +53,9 @@ final class Router {
     Function<String, Route> batchRoutes(String store, boolean takesTurns) {
         ClientRing known = ring.currentRing();
         IdentityHashMap<List<Address>, Route> routes = new IdentityHashMap<>();
-        MessageDigest md5 = Hashes.md5();
+        KeyHasher hasher = new KeyHasher();
         return key -> routes.computeIfAbsent(
-                followsRing ? known.preferenceList(key, md5) : known.members(), _ -> route(store, key, takesTurns));
+                followsRing ? known.preferenceList(key, hasher) : known.members(), _ -> route(store, key, takesTurns));
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */

@@ -1,11 +1,10 @@
 package io.dynamo.core.ring;
 
-import io.dynamo.spi.internal.Hashes;
+import io.dynamo.spi.internal.KeyHasher;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -49,10 +48,10 @@ public final class StoredKey {
 
     /** Returns a function that does the same for many keys, and is faster. It is not thread-safe. */
     public static Function<byte[], StoredKey> factory(String store, int partitions) {
-        MessageDigest md5 = Hashes.md5();
+        KeyHasher hasher = new KeyHasher();
         byte[] name = nameOf(store);
         return key -> {
-            Ring.Hash place = Ring.hash(key, md5);
+            KeyHasher.Hash place = hasher.hash(key);
             int partition = Ring.partition(place.position(), partitions);
             return new StoredKey(store, partition, engineKey(name, partition, key), place.treePosition());
         };
@@ -86,7 +85,8 @@ public final class StoredKey {
     public static StoredKey parse(byte[] bytes) {
         return parse(
                 bytes,
-                Ring.hash(Arrays.copyOfRange(bytes, prefixLength(bytes), bytes.length))
+                new KeyHasher()
+                        .hash(Arrays.copyOfRange(bytes, prefixLength(bytes), bytes.length))
                         .treePosition());
     }
 

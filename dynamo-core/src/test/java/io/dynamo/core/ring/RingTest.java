@@ -3,6 +3,7 @@ package io.dynamo.core.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.core.Cases;
+import io.dynamo.spi.internal.KeyHasher;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -108,8 +109,9 @@ class RingTest {
     @ParameterizedTest
     @CsvSource({"{alice}order-1, alice", "{alice}, alice", "{a}{b}, a", "{{a}}, {a", "{ü}1, ü"})
     void keyOfAGroup_hasThePositionOfTheGroup_andItsOwnTreePosition(String key, String group) {
-        Ring.Hash hash = Ring.hash(key.getBytes(StandardCharsets.UTF_8));
-        Ring.Hash ofGroup = Ring.hash(group.getBytes(StandardCharsets.UTF_8));
+        KeyHasher hasher = new KeyHasher();
+        KeyHasher.Hash hash = hasher.hash(key.getBytes(StandardCharsets.UTF_8));
+        KeyHasher.Hash ofGroup = hasher.hash(group.getBytes(StandardCharsets.UTF_8));
 
         assertThat(hash.position()).isEqualTo(ofGroup.position());
         assertThat(hash.treePosition()).isNotEqualTo(ofGroup.treePosition());
