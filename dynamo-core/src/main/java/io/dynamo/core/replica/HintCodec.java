@@ -1,10 +1,6 @@
 package io.dynamo.core.replica;
 
 import io.dynamo.core.ring.StoredKey;
-import io.dynamo.core.versioning.Actor;
-import io.dynamo.core.versioning.Slice;
-import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.spi.StorageException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,29 +18,30 @@ public final class HintCodec {
     private HintCodec() {}
 
     public static byte[] encode(StoredRecord record) {
-        List<byte[]> targets = record.hint().targets().stream()
-                .map(target -> target.getBytes(StandardCharsets.UTF_8))
-                .toList();
-        ByteBuffer out = ByteBuffer.allocate(size(record));
-        out.put(FORMAT).putInt(0).putLong(record.hint().sinceMillis()).put((byte) targets.size());
-        targets.forEach(target -> out.put((byte) target.length).put(target));
-        RecordCodec.writeOwnActor(out, record.own());
-        record.set().putInto(out);
-        return out.putInt(1, RecordCodec.checksum(out.array())).array();
+        Hint hint = record.hint();
+        ByteBuffer out = ByteBuffer.allocate(size(hint));
+        out.putLong(hint.sinceMillis()).put((byte) hint.targets().size());
+        for (String target : hint.targets()) {
+            byte[] id = target.getBytes(StandardCharsets.UTF_8);
+            out.put((byte) id.length).put(id);
+        }
+        return RecordCodec.encode(FORMAT, out.array(), record);
     }
 
     /** Returns the size of an encoded record. */
     public static int size(StoredRecord record) {
-        int targetBytes = 0;
-        for (String target : record.hint().targets()) {
-            targetBytes += 1 + target.getBytes(StandardCharsets.UTF_8).length;
-        }
         return RecordCodec.HEADER
-                + Long.BYTES
-                + 1
-                + targetBytes
+                + size(record.hint())
                 + RecordCodec.ownActorBytes(record.own())
                 + record.set().encodedBytes();
+    }
+
+    private static int size(Hint hint) {
+        int bytes = Long.BYTES + 1;
+        for (String target : hint.targets()) {
+            bytes += 1 + target.getBytes(StandardCharsets.UTF_8).length;
+        }
+        return bytes;
     }
 
     /**
@@ -53,13 +50,9 @@ public final class HintCodec {
      * @throws StorageException if it is corrupt
      */
     public static StoredRecord decode(StoredKey key, byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
-            if (bytes.length <= RecordCodec.HEADER
-                    || in.get() != FORMAT
-                    || in.getInt() != RecordCodec.checksum(bytes)) {
-                throw new IllegalArgumentException("wrong format or checksum");
-            }
+            RecordCodec.checkHeader(FORMAT, bytes);
+            ByteBuffer in = ByteBuffer.wrap(bytes).position(RecordCodec.HEADER);
             long since = in.getLong();
             int count = in.get() & 0xff;
             List<String> targets = new ArrayList<>(count);
@@ -68,9 +61,7 @@ public final class HintCodec {
                 in.get(target);
                 targets.add(new String(target, StandardCharsets.UTF_8));
             }
-            Actor own = RecordCodec.readOwnActor(in);
-            VersionSet set = VersionSetCodec.decode(new Slice(bytes, in.position(), in.remaining()));
-            return new StoredRecord(set, own, new Hint(targets, since));
+            return RecordCodec.decode(bytes, in.position(), new Hint(targets, since));
         } catch (RuntimeException e) {
             throw new StorageException(
                     "the stored hint of " + key + " is corrupt (" + e.getMessage() + "); it is not delivered", e);

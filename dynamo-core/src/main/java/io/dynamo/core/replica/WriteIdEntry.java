@@ -3,7 +3,10 @@ package io.dynamo.core.replica;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Dot;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -19,25 +22,31 @@ record WriteIdEntry(Dot dot, byte[] key) {
     private static final int KEY_BYTES = Short.BYTES + 2 * Long.BYTES;
     private static final int DOT_BYTES = 4 * Long.BYTES;
 
+    // A ByteBuffer would be allocated for each write.
+    private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     static byte[] key(int partition, WriteId id, String store) {
-        byte[] name = store.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(KEY_BYTES + name.length)
-                .putShort((short) partition)
-                .putLong(id.epochMillis())
-                .putLong(id.random())
-                .put(name)
-                .array();
+        byte[] bytes = after(KEY_BYTES, store.getBytes(StandardCharsets.UTF_8));
+        SHORT.set(bytes, 0, (short) partition);
+        LONG.set(bytes, Short.BYTES, id.epochMillis());
+        LONG.set(bytes, Short.BYTES + Long.BYTES, id.random());
+        return bytes;
     }
 
     byte[] encode() {
-        Actor actor = dot.actor();
-        return ByteBuffer.allocate(DOT_BYTES + key.length)
-                .putLong(actor.incarnationHigh())
-                .putLong(actor.incarnationLow())
-                .putLong(actor.number())
-                .putLong(dot.counter())
-                .put(key)
-                .array();
+        byte[] bytes = after(DOT_BYTES, key);
+        LONG.set(bytes, 0, dot.actor().incarnationHigh());
+        LONG.set(bytes, Long.BYTES, dot.actor().incarnationLow());
+        LONG.set(bytes, 2 * Long.BYTES, dot.actor().number());
+        LONG.set(bytes, 3 * Long.BYTES, dot.counter());
+        return bytes;
+    }
+
+    private static byte[] after(int freeBytes, byte[] tail) {
+        byte[] bytes = new byte[freeBytes + tail.length];
+        System.arraycopy(tail, 0, bytes, freeBytes, tail.length);
+        return bytes;
     }
 
     static WriteIdEntry decode(byte[] bytes) {

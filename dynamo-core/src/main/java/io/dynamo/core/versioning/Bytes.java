@@ -89,6 +89,11 @@ final class Bytes {
             return this;
         }
 
+        /** Discards the bytes written, and keeps the array. */
+        void clear() {
+            size = 0;
+        }
+
         int size() {
             return size;
         }

@@ -4,7 +4,6 @@ import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import io.dynamo.spi.internal.SealingContext;
 import io.dynamo.spi.internal.TokenLayout;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -144,7 +143,9 @@ public final class ContextTokens {
         Mac mac = Objects.requireNonNullElseGet(idleMac.getAndSet(null), this::newMac);
         mac.update(store.getBytes(StandardCharsets.UTF_8));
         mac.update((byte) 0);
-        mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, key.length));
+        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+            mac.update((byte) (key.length >>> shift));
+        }
         mac.update(key);
         mac.update(body.array(), body.from(), body.length());
         byte[] signature = mac.doFinal();

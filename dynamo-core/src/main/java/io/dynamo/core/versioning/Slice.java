@@ -1,6 +1,5 @@
 package io.dynamo.core.versioning;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -22,11 +21,6 @@ public record Slice(byte[] array, int from, int length) {
     /** Returns these bytes as an array, which must not be modified. It is a copy unless the slice is a whole array. */
     public byte[] bytes() {
         return length == array.length ? array : Arrays.copyOfRange(array, from, from + length);
-    }
-
-    /** Appends these bytes to a buffer, which must have enough room. */
-    public void putInto(ByteBuffer out) {
-        out.put(array, from, length);
     }
 
     @Override

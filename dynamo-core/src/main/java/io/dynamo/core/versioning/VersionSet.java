@@ -1,7 +1,6 @@
 package io.dynamo.core.versioning;
 
 import io.dynamo.api.WriteId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -494,22 +493,19 @@ public final class VersionSet {
     }
 
     /**
-     * Appends the encoding to a buffer. A set that was not yet encoded keeps these bytes as its encoding, so a new
-     * version is encoded directly into its record.
-     *
-     * @param out a buffer with an array and room for {@link #encodedBytes()}; the written bytes must not be changed
-     *     later
+     * Returns a new array with the encoding after some free bytes. A set that was not yet encoded keeps that part of the
+     * array, which must not be changed, so a new version is encoded directly into its record.
      */
-    public void putInto(ByteBuffer out) {
+    public byte[] encodedAfter(int freeBytes) {
         Slice bytes = encoded;
         if (bytes == null) {
-            int from = out.arrayOffset() + out.position();
-            int length = VersionSetCodec.encode(this, out.array(), from) - from;
-            out.position(out.position() + length);
-            encoded = new Slice(out.array(), from, length);
-        } else {
-            bytes.putInto(out);
+            byte[] array = VersionSetCodec.encode(this, freeBytes);
+            encoded = new Slice(array, freeBytes, array.length - freeBytes);
+            return array;
         }
+        byte[] array = new byte[freeBytes + bytes.length()];
+        System.arraycopy(bytes.array(), bytes.from(), array, freeBytes, bytes.length());
+        return array;
     }
 
     /** Returns the length of the encoding without creating it. */

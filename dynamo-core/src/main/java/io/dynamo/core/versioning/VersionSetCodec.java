@@ -31,18 +31,18 @@ public final class VersionSetCodec {
     private VersionSetCodec() {}
 
     static byte[] encode(VersionSet set) {
-        byte[] bytes = new byte[size(set)];
-        if (encode(set, bytes, 0) != bytes.length) {
+        return encode(set, /* freeBytes= */ 0);
+    }
+
+    /** Encodes into a new array, after some free bytes. */
+    static byte[] encode(VersionSet set, int freeBytes) {
+        byte[] bytes = new byte[freeBytes + size(set)];
+        Bytes.Writer out = new Bytes.Writer(bytes, freeBytes);
+        write(out, set);
+        if (out.size() != bytes.length) {
             throw new IllegalStateException("counting and writing a set differ");
         }
         return bytes;
-    }
-
-    /** Encodes into an array with enough room, starting at an offset; returns the end offset. */
-    static int encode(VersionSet set, byte[] into, int from) {
-        Bytes.Writer out = new Bytes.Writer(into, from);
-        write(out, set);
-        return out.size();
     }
 
     /** Returns the number of bytes that {@link #encode(VersionSet)} produces. */
@@ -89,38 +89,6 @@ public final class VersionSetCodec {
                 out.varint(value.length()).raw(value);
             }
         }
-    }
-
-    /**
-     * Encodes what identifies a set, for comparing replicas: its context and the dots of its live versions. A dot
-     * determines its value, so values are left out. Two things can differ under the same dots, and are included:
-     *
-     * <ul>
-     *   <li>the timestamp and metadata of a retried write, because all coordinators give it the same dot;
-     *   <li>which values were replaced by tombstones on expiry, but only if the set still has a value. Those may have
-     *       been replaced too early, and another replica must then restore them.
-     * </ul>
-     *
-     * @param buffer receives the result if it is large enough; it may be overwritten in any case
-     */
-    public static Slice encodeCausality(VersionSet set, byte[] buffer) {
-        Bytes.Writer out = new Bytes.Writer(buffer, 0);
-        out.u8(FORMAT_WITHOUT_FLAGS);
-        Actor[] actors = writeContext(out, set.context());
-        out.varint(set.versions().size());
-        for (int i = 0; i < set.versions().size(); i++) {
-            Version version = set.versions().get(i);
-            writeDot(out, version.dot(), set.context(), actors);
-            if (version.isRetry()) {
-                out.varint(version.timestamp()).varint(Integer.toUnsignedLong(version.hashOfRetriedMetadata()));
-            }
-        }
-        for (int i = 0; i < set.versions().size(); i++) {
-            if (set.versions().get(i).isExpiryTombstone() && set.hasValue()) {
-                out.varint(i);
-            }
-        }
-        return out.toSlice();
     }
 
     /**
@@ -232,7 +200,7 @@ public final class VersionSetCodec {
         return actors;
     }
 
-    private static void writeDot(Bytes.Writer out, Dot dot, CausalContext context, Actor[] actors) {
+    static void writeDot(Bytes.Writer out, Dot dot, CausalContext context, Actor[] actors) {
         int inVector = context.indexOf(dot.actor());
         out.varint(
                 inVector >= 0

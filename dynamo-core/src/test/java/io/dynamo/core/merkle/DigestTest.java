@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
+import io.dynamo.core.versioning.CausalityEncoder;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
-import io.dynamo.core.versioning.VersionSetCodec;
 import io.dynamo.spi.internal.Hashes;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -65,8 +65,7 @@ class DigestTest {
             MessageDigest sha = Hashes.sha256();
             sha.update(new byte[] {Digest.FORMAT, 0, 0, 0, (byte) key.length});
             sha.update(key);
-            byte[] hash = sha.digest(
-                    VersionSetCodec.encodeCausality(set, new byte[4096]).bytes());
+            byte[] hash = sha.digest(new CausalityEncoder().encode(set).bytes());
             assertThat(hasher.digest(key, set).bytes()).isEqualTo(Arrays.copyOf(hash, Digest.BYTES));
         }
     }

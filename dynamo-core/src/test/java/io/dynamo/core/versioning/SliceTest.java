@@ -1,9 +1,7 @@
 package io.dynamo.core.versioning;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -29,14 +27,6 @@ class SliceTest {
     }
 
     @Test
-    void putInto_appendsOnlyTheSlice() {
-        ByteBuffer out = ByteBuffer.allocate(4).put((byte) 7);
-        INNER.putInto(out);
-
-        assertThat(out.array()).containsExactly(7, 1, 2, 3);
-    }
-
-    @Test
     void decodedSet_doesNotCopyItsBytes() {
         VersionSet set = VersionSetCodec.decode(VersionSetCodec.encode(Generated.set(new SplittableRandom(5))));
         byte[] within = new byte[set.encoded().length + 7];
@@ -55,30 +45,16 @@ class SliceTest {
     }
 
     @Test
-    void newSet_isEncodedIntoItsFirstBuffer() {
+    void newSet_isEncodedIntoItsFirstArray() {
         VersionSet set = Generated.set(new SplittableRandom(5));
         byte[] bytes = VersionSetCodec.encode(set);
-        ByteBuffer out = ByteBuffer.allocate(bytes.length + 3).put((byte) 7);
-        ByteBuffer part = out.slice(1, bytes.length + 2).position(1);
 
-        set.putInto(part);
-        assertThat(part.position()).isEqualTo(1 + bytes.length);
-        assertThat(set.encoding()).isEqualTo(new Slice(out.array(), 2, bytes.length));
-        assertThat(set.encoding().array()).isSameAs(out.array());
+        byte[] first = set.encodedAfter(2);
+        byte[] second = set.encodedAfter(1);
+
+        assertThat(first).startsWith(0, 0).endsWith(bytes).hasSize(2 + bytes.length);
+        assertThat(second).startsWith(0).endsWith(bytes).hasSize(1 + bytes.length);
+        assertThat(set.encoding().array()).isSameAs(first);
         assertThat(set.encoded()).isEqualTo(bytes);
-
-        ByteBuffer next = ByteBuffer.allocate(bytes.length);
-        set.putInto(next);
-        assertThat(next.array()).isEqualTo(bytes);
-        assertThat(set.encoding().array()).isSameAs(out.array());
-    }
-
-    @Test
-    void newSet_inATooSmallBuffer_isRefusedAndStaysIntact() {
-        VersionSet set = Generated.set(new SplittableRandom(5));
-        ByteBuffer out = ByteBuffer.allocate(VersionSetCodec.size(set) - 1);
-
-        assertThatThrownBy(() -> set.putInto(out)).isInstanceOf(IllegalArgumentException.class);
-        assertThat(set.encoded()).isEqualTo(VersionSetCodec.encode(set));
     }
 }

@@ -142,11 +142,9 @@ class VersionSetCodecPropertyTest {
             VersionSet b =
                     random.nextInt(3) == 0 ? a.merge(Generated.set(random)).merge(a) : Generated.set(random);
             boolean same = a.context().equals(b.context()) && dots(a).equals(dots(b));
-            assertThat(VersionSetCodec.encodeCausality(a, new byte[0])
-                            .equals(VersionSetCodec.encodeCausality(b, new byte[0])))
+            assertThat(new CausalityEncoder().encode(a).equals(new CausalityEncoder().encode(b)))
                     .isEqualTo(same);
-            assertThat(VersionSetCodec.encodeCausality(a.merge(b), new byte[0]))
-                    .isEqualTo(VersionSetCodec.encodeCausality(b.merge(a), new byte[0]));
+            assertThat(new CausalityEncoder().encode(a.merge(b))).isEqualTo(new CausalityEncoder().encode(b.merge(a)));
         });
     }
 

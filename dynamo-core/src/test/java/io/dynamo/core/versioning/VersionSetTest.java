@@ -270,8 +270,7 @@ class VersionSetTest {
         VersionSet second = retriedDelete(timestamp, tombstoneMetadata);
 
         assertThat(first.merge(second)).isEqualTo(second.merge(first));
-        assertThat(VersionSetCodec.encodeCausality(first, new byte[0]))
-                .isNotEqualTo(VersionSetCodec.encodeCausality(second, new byte[0]));
+        assertThat(new CausalityEncoder().encode(first)).isNotEqualTo(new CausalityEncoder().encode(second));
         assertThat(second.merge(first.withoutValues())).isEqualTo(second.merge(first));
     }
 

@@ -11,9 +11,9 @@ final class AntiEntropyBugs {
             PlantedBug.named("a digest omits the causal context")
                     .in(
                             "RecordHasher",
-                            "VersionSetCodec.encodeCausality(set, bytes)",
-                            "VersionSetCodec.encodeCausality(VersionSet.of("
-                                    + "io.dynamo.core.versioning.CausalContext.EMPTY, set.versions()), bytes)")
+                            "encoder.encode(set)",
+                            "encoder.encode(VersionSet.of("
+                                    + "io.dynamo.core.versioning.CausalContext.EMPTY, set.versions()))")
                     .breaks("I4")
                     .inProfile("repair")
                     .failsTest("ExchangeTest", "records_thatDifferOnlyInTheirContexts_becomeEqual"),
