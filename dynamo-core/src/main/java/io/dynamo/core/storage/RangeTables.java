@@ -22,6 +22,9 @@ final class RangeTables {
     // A table holds the keys from its own map key up to that of the next table.
     private final NavigableMap<byte[], PackedHashTable> tables = new TreeMap<>(Arrays::compareUnsigned);
 
+    // No key was ever stored above this one.
+    private byte[] highestKey = LOWEST_KEY;
+
     RangeTables(int tableEntriesMax) {
         this.tableEntriesMax = tableEntriesMax;
         tables.put(LOWEST_KEY, new PackedHashTable());
@@ -41,7 +44,15 @@ final class RangeTables {
             tables.put(table.getKey(), halves.lower());
             table = tableOf(key);
         }
-        return table.getValue().put(key, value);
+        int before = table.getValue().put(key, value);
+        if (before < 0 && Arrays.compareUnsigned(key, highestKey) > 0) {
+            highestKey = key;
+            // Keys that arrive roughly in order, as write ids do, fill one table after the other, and are never copied.
+            if (table.getValue().count() > tableEntriesMax / 2) {
+                tables.put(Arrays.copyOf(key, key.length + 1), new PackedHashTable());
+            }
+        }
+        return before;
     }
 
     /** Removes a key; returns the length of its value, or -1. */

@@ -87,6 +87,18 @@ class RangeTablesTest {
     }
 
     @Test
+    void keysThatArriveRoughlyInOrder_beginNewTables_soThatNoneHasToBeSplit() {
+        for (int i = 0; i < 1_000; i++) {
+            tables.put(bytes("%04d".formatted(i ^ 1)), bytes("v"));
+
+            assertThat(freeze(tables, "", "~"))
+                    .allSatisfy(table -> assertThat(table.addresses()).hasSizeLessThan(ENTRIES_MAX));
+        }
+
+        assertThat(read(freeze(tables, "", "~"), "", "~")).hasSize(1_000);
+    }
+
+    @Test
     void removedRange_leavesNoTablesBehind() {
         for (int i = 0; i < 5_000; i++) {
             tables.put(bytes("store-" + i), bytes("v"));
