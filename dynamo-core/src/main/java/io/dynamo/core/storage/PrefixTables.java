@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,10 @@ final class PrefixTables {
     // Each lock guards many tables. The tasks of a partition run one at a time, so threads hardly ever wait.
     private final ReentrantLock[] locks = new ReentrantLock[LOCKS];
 
-    private final int tableEntriesMax;
+    private final Supplier<RangeTables> newTables;
 
-    PrefixTables(int tableEntriesMax) {
-        this.tableEntriesMax = tableEntriesMax;
+    PrefixTables(Supplier<RangeTables> newTables) {
+        this.newTables = newTables;
         for (int i = 0; i < LOCKS; i++) {
             locks[i] = new ReentrantLock();
         }
@@ -164,7 +165,7 @@ final class PrefixTables {
         RangeTables table = row.get(prefix & 0xff);
         if (table == null) {
             // The caller has locked this prefix.
-            table = new RangeTables(tableEntriesMax);
+            table = newTables.get();
             row.set(prefix & 0xff, table);
         }
         return table;

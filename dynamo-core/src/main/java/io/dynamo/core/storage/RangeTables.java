@@ -19,13 +19,21 @@ final class RangeTables {
     private static final byte[] LOWEST_KEY = {};
 
     private final int tableEntriesMax;
+    private final boolean isAscending;
     // A table holds the keys from its own map key up to that of the next table.
     private final NavigableMap<byte[], PackedHashTable> tables = new TreeMap<>(Arrays::compareUnsigned);
 
-    // No key was ever stored above this one.
+    // No key was ever stored above this one. Only maintained for ascending keys.
     private byte[] highestKey = LOWEST_KEY;
 
-    RangeTables(int tableEntriesMax) {
+    /**
+     * Creates an empty set of tables.
+     *
+     * @param isAscending whether keys arrive roughly in order. They then fill one table after the other, which saves
+     *     splitting them, but leaves more space unused
+     */
+    RangeTables(int tableEntriesMax, boolean isAscending) {
+        this.isAscending = isAscending;
         this.tableEntriesMax = tableEntriesMax;
         tables.put(LOWEST_KEY, new PackedHashTable());
     }
@@ -45,9 +53,9 @@ final class RangeTables {
             table = tableOf(key);
         }
         int before = table.getValue().put(key, value);
-        if (before < 0 && Arrays.compareUnsigned(key, highestKey) > 0) {
+        if (isAscending && Arrays.compareUnsigned(key, highestKey) > 0) {
             highestKey = key;
-            // Keys that arrive roughly in order, as write ids do, fill one table after the other, and are never copied.
+            // The other half of the table is for keys that arrive late.
             if (table.getValue().count() > tableEntriesMax / 2) {
                 tables.put(Arrays.copyOf(key, key.length + 1), new PackedHashTable());
             }

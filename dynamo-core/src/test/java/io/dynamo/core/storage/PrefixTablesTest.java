@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PrefixTablesTest {
 
-    private final PrefixTables tables = new PrefixTables(2);
+    private final PrefixTables tables = new PrefixTables(() -> new RangeTables(2, /* isAscending= */ false));
 
     private List<String> range(byte[] from, byte[] to) {
         List<String> found = new ArrayList<>();

@@ -17,12 +17,13 @@ class RangeTablesTest {
 
     private static final int ENTRIES_MAX = 8;
 
-    private final RangeTables tables = new RangeTables(ENTRIES_MAX);
+    private final RangeTables tables = new RangeTables(ENTRIES_MAX, /* isAscending= */ false);
 
-    @Test
-    void splitsAndMerges_agreeWithAModel_andLeaveSnapshotsIntact() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void splitsAndMerges_agreeWithAModel_andLeaveSnapshotsIntact(boolean isAscending) {
         Cases.check(20, random -> {
-            RangeTables changing = new RangeTables(ENTRIES_MAX);
+            RangeTables changing = new RangeTables(ENTRIES_MAX, isAscending);
             NavigableMap<String, String> model = new TreeMap<>();
             List<Runnable> checks = new ArrayList<>();
             for (int step = 0; step < 2_000; step++) {
@@ -88,14 +89,18 @@ class RangeTablesTest {
 
     @Test
     void keysThatArriveRoughlyInOrder_beginNewTables_soThatNoneHasToBeSplit() {
+        RangeTables ascending = new RangeTables(ENTRIES_MAX, /* isAscending= */ true);
         for (int i = 0; i < 1_000; i++) {
-            tables.put(bytes("%04d".formatted(i ^ 1)), bytes("v"));
+            ascending.put(bytes("%04d".formatted(i ^ 1)), bytes("v"));
 
-            assertThat(freeze(tables, "", "~"))
+            assertThat(freeze(ascending, "", "~"))
                     .allSatisfy(table -> assertThat(table.addresses()).hasSizeLessThan(ENTRIES_MAX));
         }
+        assertThat(read(freeze(ascending, "", "~"), "", "~")).hasSize(1_000);
 
-        assertThat(read(freeze(tables, "", "~"), "", "~")).hasSize(1_000);
+        ascending.removeRange(bytes("0"), bytes("1"), (_, _) -> {});
+
+        assertThat(freeze(ascending, "", "~")).hasSizeLessThanOrEqualTo(2);
     }
 
     @Test
