@@ -382,14 +382,14 @@ public final class Bulk {
 
     private synchronized void awaitBatch(Attempt attempt, CompletableFuture<Boolean> joined) {
         long startNanos = runtime.nanoTime();
-        int valueBytes = attempt.task().valueBytes();
-        int keysAtEntry = batchWindow.enter(valueBytes, startNanos);
+        int entryBytes = attempt.key().length() + attempt.task().valueBytes();
+        int keysAtEntry = batchWindow.enter(entryBytes, startNanos);
         keysInBatches++;
         var unused = joined.whenComplete((isStored, failure) -> {
             long nowNanos = runtime.nanoTime();
             boolean isFast = nowNanos - startNanos < timeoutNanos / FAST_BATCH_DIVISOR;
             // Other calls need the room, even if this one is stopped or its source blocks.
-            batchWindow.leave(valueBytes, keysAtEntry, failure == null && isStored && isFast, nowNanos);
+            batchWindow.leave(entryBytes, keysAtEntry, failure == null && isStored && isFast, nowNanos);
             onEnded(() -> {
                 keysInBatches--;
                 if (failure != null) {

@@ -34,18 +34,18 @@ public final class BatchWindow {
     }
 
     /** Adds a key, and returns how many keys are now in batches. */
-    public synchronized int enter(int valueBytes, long nowNanos) {
+    public synchronized int enter(int entryBytes, long nowNanos) {
         if (keys == 0 && allowance > 0) {
             allowance *= StrictMath.pow(0.5, (double) (nowNanos - idleSinceNanos) / HALF_LIFE_NANOS);
         }
-        bytes += valueBytes;
+        bytes += entryBytes;
         return ++keys;
     }
 
     /** Removes a key. {@code keysAtEntry} is what {@link #enter} has returned for it. */
-    public synchronized void leave(int valueBytes, int keysAtEntry, boolean hasSucceededFast, long nowNanos) {
+    public synchronized void leave(int entryBytes, int keysAtEntry, boolean hasSucceededFast, long nowNanos) {
         keys--;
-        bytes -= valueBytes;
+        bytes -= entryBytes;
         idleSinceNanos = nowNanos;
         if (!hasSucceededFast) {
             allowance = Math.max(0, allowance - 0.5);

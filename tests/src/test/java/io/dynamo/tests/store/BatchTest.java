@@ -161,6 +161,22 @@ class BatchTest {
     }
 
     @Test
+    void longKeys_countTowardsTheBytesInBatches() {
+        store.putAll(entries(4_000, "v"));
+        cluster.network.hold(BatchTest::isBatchWrite);
+        List<String> taken = new ArrayList<>();
+
+        store.async()
+                .putAll(IntStream.range(0, 4_000)
+                        .mapToObj(i -> "%01000d".formatted(i))
+                        .peek(taken::add)
+                        .map(key -> Map.entry(key, "v")));
+        cluster.time.run(Duration.ofMillis(20));
+
+        assertThat(taken.size()).isBetween(2_000, 2_100); // 2 MiB
+    }
+
+    @Test
     void putAll_ofAFewKeys_doesNotLinger() {
         long startNanos = cluster.time.nowNanos();
         store.put("single", "v");
