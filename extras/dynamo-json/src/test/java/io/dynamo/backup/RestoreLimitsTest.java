@@ -142,6 +142,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "base64"})
+    @Tag("deep")
     void valueAboveATenthOfTheHeap_isRefusedAlone_withoutBeingKeptInMemory(String field) throws IOException {
         write("large", 1, 1);
         byte[] mebibyte = gzip("x".repeat(1 << 20));

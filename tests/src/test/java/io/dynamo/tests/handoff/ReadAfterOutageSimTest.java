@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -167,6 +168,7 @@ class ReadAfterOutageSimTest {
     }
 
     @Test
+    @Tag("deep")
     void overloadOfAllNodesWhileHealing_losesNothing_andEndsWithTheLoad() {
         List<String> written = putDuringLongPartition();
         cluster.ids().forEach(id -> cluster.slowDisk(id, 300));
