@@ -11,12 +11,10 @@ import io.dynamo.internal.store.TypedStore;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Fate;
-import io.dynamo.spi.internal.ByteStore.Head;
 import io.dynamo.spi.internal.ByteStore.Put;
 import io.dynamo.spi.internal.ByteStore.Write;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -35,56 +33,28 @@ class LargeBatchIT {
                         "transport.grpc.queue-bytes",
                         "576KiB");
                 DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
-            assertThat(bytesOf(client)
-                            .writeBatch(puts(1_000, 1_024), RequestOptions.NONE, TIMEOUT_NANOS)
+            ByteStore bytes = TypedStore.of(client.store("loaded", Codec.bytes(), Reconciler.siblings()))
+                    .writer()
+                    .store
+                    .bytes();
+            long nowMillis = System.currentTimeMillis();
+            List<Put> puts = IntStream.range(0, 1_000)
+                    .mapToObj(i -> new Put(
+                            "k" + i,
+                            new Write(
+                                    new byte[1_024],
+                                    Context.none(),
+                                    null,
+                                    new WriteId(nowMillis, i),
+                                    Attempt.FIRST,
+                                    0,
+                                    null)))
+                    .toList();
+
+            assertThat(bytes.writeBatch(puts, RequestOptions.NONE, TIMEOUT_NANOS)
                             .join())
                     .hasSize(1_000)
                     .containsOnly(Fate.STORED);
         }
-    }
-
-    @Test
-    void moreKeysForOneNodeThanARequestMayHave_areWrittenAndRead_inTheirOrder() {
-        try (Clusters nodes = Clusters.open(1);
-                DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
-            ByteStore bytes = bytesOf(client);
-            int written = 2 * ByteStore.BATCH_KEYS_MAX + 1;
-            List<String> keys = puts(written + 10, 1).stream().map(Put::key).toList();
-
-            List<Fate> fates = bytes.writeBatch(puts(written, 1), RequestOptions.NONE, TIMEOUT_NANOS)
-                    .join();
-            List<Optional<Head>> heads = bytes.readBatch(
-                            keys, /* withValues= */ false, RequestOptions.NONE, TIMEOUT_NANOS)
-                    .join();
-
-            assertThat(fates).hasSize(written).containsOnly(Fate.STORED);
-            assertThat(heads.stream().map(head -> head.map(Head::hasRecord)))
-                    .isEqualTo(IntStream.range(0, keys.size())
-                            .mapToObj(i -> Optional.of(i < written))
-                            .toList());
-        }
-    }
-
-    private static ByteStore bytesOf(DynamoClient client) {
-        return TypedStore.of(client.store("loaded", Codec.bytes(), Reconciler.siblings()))
-                .writer()
-                .store
-                .bytes();
-    }
-
-    private static List<Put> puts(int count, int valueBytes) {
-        long nowMillis = System.currentTimeMillis();
-        return IntStream.range(0, count)
-                .mapToObj(i -> new Put(
-                        "k" + i,
-                        new Write(
-                                new byte[valueBytes],
-                                Context.none(),
-                                null,
-                                new WriteId(nowMillis, i),
-                                Attempt.FIRST,
-                                0,
-                                null)))
-                .toList();
     }
 }

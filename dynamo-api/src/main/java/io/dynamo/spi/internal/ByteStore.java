@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Failures are the same as for {@link io.dynamo.api.Store}. They are either thrown or reported through the future.
  */
 public interface ByteStore {
-    /** The largest number of keys that a client sends in one request for a batch. */
+    /** The largest number of keys in a batch. */
     int BATCH_KEYS_MAX = 2_048;
 
-    /** The size at which a client ends a request for a batch, and begins another. */
+    /** The size at which a client ends a request for a batch of puts, and begins another. */
     int BATCH_BYTES_MAX = 384 << 10;
 
     /** {@return the approximate size of a put in a batch, with the metadata of its version} */

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * decode them again. A new record evicts the one in its slot. Not thread-safe.
  */
 final class RecentRecords implements RecordCache {
-    /** Enough for a lane's part of a batch. The engine copies only values below 4 KiB, so they take at most 1 MiB. */
-    private static final int SLOTS = 256;
+    /** Enough for a lane's part of a batch. The engine copies only values below 4 KiB, so they take at most 512 KiB. */
+    private static final int SLOTS = 128;
 
     private final @Nullable StoredKey[] keys = new StoredKey[SLOTS];
     private final @Nullable StoredRecord[] records = new StoredRecord[SLOTS];

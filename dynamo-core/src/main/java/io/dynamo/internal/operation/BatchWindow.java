@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
  * keys that were in batches together, and it decays while no batch runs.
  */
 public final class BatchWindow {
-    /** Room for two full batches, so that one collects its keys while the other is written. */
-    private static final int ALLOWANCE_MAX = 12_288;
+    private static final int ALLOWANCE_MAX = 4_096;
 
     private static final int BYTES_MAX = 2 << 20;
     private static final long HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);

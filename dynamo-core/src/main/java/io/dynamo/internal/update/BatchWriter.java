@@ -58,7 +58,6 @@ public final class BatchWriter<V> {
 
     // A client divides a batch among the coordinators, of which there are usually at least three.
     private static final int BYTES_MAX = 3 * ByteStore.BATCH_BYTES_MAX;
-    private static final int KEYS_MAX = 3 * ByteStore.BATCH_KEYS_MAX;
     private static final int VALUE_BYTES_MAX = 16 << 10;
 
     private static final int CONCURRENT_HANDOVERS_MAX = 32;
@@ -156,7 +155,7 @@ public final class BatchWriter<V> {
         if (startsBatch) {
             open(batch);
         }
-        if (batch.size >= BYTES_MAX || batch.entries.size() == KEYS_MAX) {
+        if (batch.size >= BYTES_MAX || batch.entries.size() == ByteStore.BATCH_KEYS_MAX) {
             seal(batch);
             batch.due.complete(null);
         }
