@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BatchWindow {
     private static final int ALLOWANCE_MAX = 4_096;
-
     private static final int BYTES_MAX = 2 << 20;
     private static final long HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
