@@ -12,13 +12,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads the files in {@code src/test/resources/frozen}, which has a folder for each release. Every later build must
- * read them, and unlike {@link Golden} files they are never rewritten.
+ * Reads the files in {@code src/test/resources/frozen}, which has a folder for each release, named by its version or
+ * its commit. Every later build must read them, and unlike {@link Golden} files they are never rewritten.
  */
 public final class Frozen {
     private static final Path ROOT = Path.of("src", "test", "resources", "frozen");
 
     private Frozen() {}
+
+    /** Returns the name of the folders that this build writes: the value of {@code -Dfrozen.name}, or its version. */
+    public static String name(String version) {
+        return System.getProperty("frozen.name", version);
+    }
 
     /** Returns the folder of a release, which need not exist. */
     public static Path folder(String release) {

@@ -2,6 +2,7 @@ package io.dynamo.core.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
@@ -12,6 +13,7 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
+import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.VersionSetCodec;
@@ -19,6 +21,7 @@ import io.dynamo.testsupport.Frozen;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Decodes the bytes that the first release has stored. The golden files show what this build writes instead. */
+/** Decodes the bytes that releases have stored. The golden files show what this build writes instead. */
 class FrozenEncodingsTest {
     private static final String RELEASE = "0.1.0";
+    private static final String SECOND_RELEASE = "36eb4ef6";
     private static final long MILLIS = 1_700_000_000_000L;
     private static final StoredKey KEY = StoredKey.of("carts", "cart-1".getBytes(UTF_8), 16);
     private static final Actor A = new Actor(0x0102030405060708L, 0x1112131415161718L, 1);
@@ -92,6 +96,20 @@ class FrozenEncodingsTest {
         WriteId id = new WriteId(Long.MAX_VALUE, -1);
 
         assertVersions(set("largest-numbers"), new Fields(dot, Long.MAX_VALUE, Long.MAX_VALUE, id, Fields.TOMBSTONE));
+    }
+
+    @Test
+    void versionSet_withALifetimeAndAPrecedence_isRead() {
+        VersionSet set = VersionSetCodec.decode(Frozen.bytes(SECOND_RELEASE, "version-set-lifetimes"));
+        Lifetime kept = new Lifetime(MILLIS - 9, true, -MILLIS, true, new Lifetime.End(MILLIS - 300, MILLIS - 500));
+
+        assertVersions(
+                set,
+                new Fields(new Dot(A, 1), MILLIS << 16, MILLIS + 7, ID, "76"),
+                new Fields(new Dot(B, 1), 900, 0, ID, Fields.TOMBSTONE));
+        assertThat(set.versions())
+                .extracting(Version::lifetime, Version::precedence)
+                .containsExactlyInAnyOrder(tuple(kept, MILLIS << 16), tuple(Lifetime.UNKNOWN, 7L));
     }
 
     /** A node stores and sends old versions again whenever it merges them with new ones. */
@@ -180,16 +198,22 @@ class FrozenEncodingsTest {
     void otherStoredEncoding_isStillWritten(String name) throws IOException {
         // The identity contains the number of the directory format. The frozen directories show that it is read.
         String identity = "META " + HexFormat.of().formatHex("identity".getBytes(UTF_8));
-        List<String> frozen = Files.readAllLines(Frozen.folder(RELEASE).resolve(name)).stream()
-                .filter(line -> !line.startsWith(identity))
-                .toList();
+        List<String> frozen = new ArrayList<>();
+        for (Path release : Frozen.folders()) {
+            // A release has a copy only if the encoding is new, or has changed.
+            if (Files.exists(release.resolve(name))) {
+                frozen.addAll(Files.readAllLines(release.resolve(name)));
+            }
+        }
+        frozen.removeIf(line -> line.startsWith(identity));
 
         assertThat(Files.readAllLines(Path.of("src/test/resources/golden", name)))
                 .as("%s has changed, so its old form needs a reader and a test; see docs/internals/formats.md", name)
                 .containsAll(frozen);
+        assertThat(frozen).isNotEmpty();
     }
 
-    /** The fields that a version of the first release has, with the value in hexadecimal digits. */
+    /** The fields that a version of every release has, with the value in hexadecimal digits. */
     private record Fields(Dot dot, long timestamp, long expiresAtMillis, WriteId writeId, String value) {
         static final String TOMBSTONE = "tombstone";
 

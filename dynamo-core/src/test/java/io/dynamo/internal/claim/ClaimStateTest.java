@@ -3,6 +3,7 @@ package io.dynamo.internal.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.dynamo.testsupport.Frozen;
 import io.dynamo.testsupport.Golden;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,11 @@ class ClaimStateTest {
         byte[] golden = Golden.check("claim", ClaimState.CODEC.encode(RELEASING));
 
         assertThat(ClaimState.CODEC.decode(golden)).isEqualTo(RELEASING);
+    }
+
+    @Test
+    void state_thatAReleaseHasStored_isRead() {
+        assertThat(ClaimState.CODEC.decode(Frozen.bytes("36eb4ef6", "claim"))).isEqualTo(RELEASING);
     }
 
     @Test

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.internal.Library;
 import io.dynamo.server.FrozenStores.Board;
+import io.dynamo.server.FrozenStores.Order;
 import io.dynamo.server.FrozenStores.Player;
 import io.dynamo.testsupport.Frozen;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +49,7 @@ class FrozenDataIT {
 
     @BeforeAll
     static void currentVersion_hasItsFiles(@TempDir Path scratch) throws IOException {
-        Path release = Frozen.folder(Library.VERSION);
+        Path release = Frozen.folder(Frozen.name(Library.VERSION));
         if (Boolean.getBoolean("golden.write") && !Files.exists(release)) {
             FrozenDataWriter.write(release, scratch);
         }
@@ -73,7 +76,35 @@ class FrozenDataIT {
             assertThat(restored.problems()).isEmpty();
             assertContents(stores, contents);
             contents.forEach(line -> assertWritable(stores, Line.parse(line)));
+            assertClaims(stores, release);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithAPrefixBackup")
+    void backup_withAPrefix_replacesOnlyItsKeys(Path release) throws IOException {
+        Path backup = release.resolve(FrozenStores.PREFIX_BACKUP);
+        List<String> contents = Files.readAllLines(release.resolve(FrozenStores.CONTENTS)).stream()
+                .filter(line -> Line.parse(line).key().startsWith(FrozenStores.PREFIX))
+                .toList();
+        try (DynamoNode node = DynamoNode.open(FrozenStores.CONFIG.with("storage.engine", "memory"))) {
+            FrozenStores stores = new FrozenStores(node);
+            stores.notes.put("outside", "stays");
+            stores.notes.put(FrozenStores.PREFIX + "newer", "goes");
+
+            Restore.Summary restored = Restore.from(backup).allStores().exact().into(node);
+
+            assertThat(restored.problems()).isEmpty();
+            assertThat(Backup.prefixOf(backup)).contains(FrozenStores.PREFIX);
+            assertContents(
+                    stores,
+                    Stream.concat(contents.stream(), Stream.of("notes outside [stays]"))
+                            .toList());
+        }
+    }
+
+    static Stream<Path> releasesWithAPrefixBackup() throws IOException {
+        return Frozen.folders().stream().filter(release -> Files.exists(release.resolve(FrozenStores.PREFIX_BACKUP)));
     }
 
     /** Keeps the writer working until the next release needs it. */
@@ -95,6 +126,7 @@ class FrozenDataIT {
 
             assertContents(stores, contents);
             contents.forEach(line -> assertWritable(stores, Line.parse(line)));
+            assertClaims(stores, release);
             changed = read(stores, contents);
         }
         try (LocalCluster cluster = FrozenStores.open(data, 2)) {
@@ -112,6 +144,24 @@ class FrozenDataIT {
                         .filter(line -> !line.isAbsent())
                         .map(line -> line.store() + " " + line.key())
                         .toList());
+    }
+
+    /** Checks that a held key refuses another owner until it is released, and that a free key accepts one. */
+    private static void assertClaims(FrozenStores stores, Path release) throws IOException {
+        Path file = release.resolve(FrozenStores.CLAIMS);
+        if (!Files.exists(file)) {
+            return;
+        }
+        for (String text : Files.readAllLines(file)) {
+            Line line = Line.parse(text);
+            assertThat(stores.describeClaim(line.key())).isEqualTo(text);
+            if (!line.isAbsent()) {
+                assertThat(stores.names.claim(line.key(), "new")).as(text).isFalse();
+                stores.names.release(line.key(), line.value());
+            }
+            assertThat(stores.names.claim(line.key(), "new")).as(text).isTrue();
+            assertThat(stores.names.owner(line.key())).as(text).contains("new");
+        }
     }
 
     private static List<String> read(FrozenStores stores, List<String> contents) {
@@ -152,6 +202,11 @@ class FrozenDataIT {
                 Board board = stores.boards.get(key).orElse(Board.NEW);
                 stores.boards.update(key, old -> old.append("new"));
                 assertThat(stores.boards.get(key)).as("%s", line).contains(board.append("new"));
+            }
+            case "orders" -> {
+                Order order = stores.orders.get(key).orElse(Order.NEW);
+                stores.orders.update(key, old -> old.withNote("new"));
+                assertThat(stores.orders.get(key)).as("%s", line).contains(order.withNote("new"));
             }
             case "carts" -> {
                 Map<String, Integer> items = new TreeMap<>(

@@ -3,6 +3,7 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dynamo.api.Claims;
 import io.dynamo.api.Context;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
@@ -10,7 +11,9 @@ import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.backup.Backup;
+import io.dynamo.server.FrozenStores.Address;
 import io.dynamo.server.FrozenStores.Board;
+import io.dynamo.server.FrozenStores.Order;
 import io.dynamo.server.FrozenStores.Player;
 import io.dynamo.server.FrozenStores.Task;
 import io.dynamo.testsupport.Frozen;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -40,7 +44,7 @@ import java.util.TreeSet;
  */
 final class FrozenDataWriter {
     // The primary replicas of the first group of keys are c and a, and those of the second are a and b.
-    private static final String MERGED = "{south}merged-";
+    private static final String MERGED = FrozenStores.PREFIX;
     private static final String SPLIT = "{south}split-";
     private static final String HINTED = "{far}hinted-";
 
@@ -49,6 +53,18 @@ final class FrozenDataWriter {
     private static final Option NO_PRIMARY = Option.pr(0);
     private static final Duration SHORT_LIFETIME = Duration.ofSeconds(8);
     private static final Player ALICE = new Player("Alice", 100, Set.of("founder", "novice"));
+    private static final Order ORDER =
+            new Order(100, "EUR", "first", Map.of("home", new Address("Bonn", "A"), "work", new Address("Ulm", "B")));
+
+    /** The races of whole calls with edits, each named by its earlier and its later call. */
+    private static final List<String> RACES =
+            List.of("put-put", "put-edit", "edit-put", "recreate-edit", "edit-recreate", "recreate-put");
+
+    private static final List<String> CLAIMED =
+            List.of("held", "held-until", "passed-on", "released", "expired", "expired-after-a-release");
+
+    /** The record of the first key expires with its claim, and that of the second stays. */
+    private static final List<String> EXPIRED_CLAIMS = List.of("expired", "expired-after-a-release");
 
     private final Set<String> keys = new TreeSet<>();
 
@@ -72,10 +88,18 @@ final class FrozenDataWriter {
         try (LocalCluster cluster = FrozenStores.open(scratch, 2)) {
             FrozenStores.awaitHandoff(cluster);
             Backup.of(cluster.node("a")).writeTo(folder.resolve(FrozenStores.BACKUP));
+            Backup.of(cluster.node("a")).prefix(MERGED).writeTo(folder.resolve(FrozenStores.PREFIX_BACKUP));
             await().atMost(SHORT_LIFETIME.multipliedBy(2))
                     .until(() -> Instant.now().isAfter(expired));
             FrozenStores stores = new FrozenStores(cluster.node("a"));
             Files.writeString(folder.resolve(FrozenStores.CONTENTS), writer.describe(stores));
+            // A claim outlasts its end by twice clock.skew-max.
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> EXPIRED_CLAIMS.stream().allMatch(key -> stores.names.owner(key).isEmpty()));
+            Files.write(
+                    folder.resolve(FrozenStores.CLAIMS),
+                    CLAIMED.stream().map(stores::describeClaim).toList());
         }
     }
 
@@ -112,6 +136,7 @@ final class FrozenDataWriter {
                     List.of("siblings", "deleted", "delete-first", "delete-last", "replaced", "expiry-set-once")) {
                 create(a, prefix + name);
             }
+            RACES.forEach(name -> create(a, prefix + name));
             create(a, prefix + "expiry-inherited", LATE);
             create(a, prefix + "expiry-extended", LATE);
         }
@@ -142,6 +167,8 @@ final class FrozenDataWriter {
         Context seen = c.notes.get(HINTED + "deleted").context();
         Context seenCart = c.carts.get(HINTED + "deleted").context();
         Context seenFlag = c.flags.get(HINTED + "deleted").context();
+        FrozenStores.awaitHandoff(cluster);
+        claim(c.names);
         partition(cluster);
         writeOnBothSides(cluster, SPLIT);
 
@@ -173,6 +200,21 @@ final class FrozenDataWriter {
         return expired;
     }
 
+    private static void claim(Claims names) {
+        for (String key : List.of("held", "passed-on", "released", "expired-after-a-release")) {
+            assertThat(names.claim(key, "alice")).isTrue();
+            if (!key.equals("held")) {
+                names.release(key, "alice");
+            }
+        }
+        assertThat(names.claim("held-until", "alice", LATE)).isTrue();
+        assertThat(names.claim("passed-on", "bob")).isTrue();
+        for (String key : EXPIRED_CLAIMS) {
+            assertThat(names.claim(key, "bob", Option.expiresAfter(SHORT_LIFETIME)))
+                    .isTrue();
+        }
+    }
+
     private static void partition(LocalCluster cluster) {
         FrozenStores.awaitHandoff(cluster);
         cluster.isolate("c");
@@ -200,6 +242,37 @@ final class FrozenDataWriter {
             change(a, prefix + name, "a", 1, LATER);
             change(c, prefix + name, "c", 10);
         }
+        for (String name : RACES) {
+            String[] calls = name.split("-", 2);
+            call(calls[0], a, prefix + name, "a", 1);
+            call(calls[1], c, prefix + name, "c", 10);
+        }
+        put(a, prefix + "put-twice-as-new", "a", 1);
+        put(c, prefix + "put-twice-as-new", "c", 10);
+    }
+
+    private void call(String name, FrozenStores stores, String key, String writer, int amount) {
+        switch (name) {
+            case "edit" -> change(stores, key, writer, amount);
+            case "put" -> put(stores, key, writer, amount);
+            case "recreate" -> {
+                delete(stores, key);
+                put(stores, key, writer, amount);
+            }
+            default -> throw new IllegalArgumentException(name);
+        }
+    }
+
+    /** Puts the key in every store of records. The two writers change different fields of the order. */
+    private void put(FrozenStores stores, String key, String writer, int amount) {
+        keys.add(key);
+        stores.players.put(key, new Player("Alice", amount, Set.of("founder", "put-by-" + writer)));
+        stores.boards.put(key, new Board(List.of("one", "put-by-" + writer), List.of(new Task("y", amount))));
+        stores.orders.put(
+                key,
+                writer.equals("a")
+                        ? new Order(100, "USD", "first", Map.of("home", new Address("Bonn", "put-by-a")))
+                        : new Order(120, "EUR", "first", ORDER.addresses()));
     }
 
     /** Writes the key in every store. */
@@ -211,6 +284,7 @@ final class FrozenDataWriter {
         stores.players.update(key, none -> ALICE, options);
         List<Task> tasks = List.of(new Task("x", 100), new Task("y", 200));
         stores.boards.update(key, none -> new Board(List.of("one", "two", "one"), tasks), options);
+        stores.orders.update(key, none -> ORDER, options);
         stores.carts.update(key, none -> Optional.of(AddWinsCart.of(Map.of("book", 2, "pen", 100))), options);
     }
 
@@ -222,6 +296,7 @@ final class FrozenDataWriter {
         stores.visits.add(key, amount, options);
         stores.players.update(key, old -> changed(old, writer).plus(amount), options);
         stores.boards.update(key, old -> changed(old, writer, amount), options);
+        stores.orders.update(key, old -> changed(old, writer), options);
         stores.carts.update(
                 key,
                 old -> Optional.of(old.orElse(AddWinsCart.EMPTY)
@@ -248,6 +323,14 @@ final class FrozenDataWriter {
         return new Player("by-" + writer, old.coins(), badges);
     }
 
+    /** Sets the note, removes one address, and adds another. */
+    private static Order changed(Order old, String writer) {
+        Map<String, Address> addresses = new TreeMap<>(old.addresses());
+        addresses.remove("home");
+        addresses.put("by-" + writer, new Address("Kiel", writer));
+        return new Order(old.amount(), old.currency(), "by-" + writer, addresses);
+    }
+
     /** Appends to the capped list, votes for all tasks, and inserts a task before them. */
     private static Board changed(Board old, String writer, int amount) {
         List<Task> tasks = new ArrayList<>(List.of(new Task("by-" + writer, 1)));
@@ -261,6 +344,7 @@ final class FrozenDataWriter {
         stores.visits.delete(key);
         stores.players.delete(key);
         stores.boards.delete(key);
+        stores.orders.delete(key);
         stores.carts.delete(key);
     }
 

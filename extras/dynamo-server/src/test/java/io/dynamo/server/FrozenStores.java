@@ -2,6 +2,7 @@ package io.dynamo.server;
 
 import static org.awaitility.Awaitility.await;
 
+import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
@@ -21,19 +22,28 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Opens the cluster and the stores of the frozen data, and describes their values as text. */
 final class FrozenStores {
     static final String DIRECTORIES = "directories.zip";
     static final String BACKUP = "backup.jsonl.gz";
+    /** The backup of the keys that begin with {@link #PREFIX}. The oldest release has none. */
+    static final String PREFIX_BACKUP = "backup-prefix.jsonl.gz";
+
+    static final String PREFIX = "{south}merged-";
     /** One line for each key, as {@link #describe} returned it in the release that wrote the data. */
     static final String CONTENTS = "contents.txt";
 
+    /** One line for each claimed key, as {@link #describeClaim} returned it. The oldest release has none. */
+    static final String CLAIMS = "claims.txt";
+
     static final String ABSENT = "absent";
-    static final List<String> NAMES = List.of("notes", "flags", "visits", "players", "boards", "carts");
+    static final List<String> NAMES = List.of("notes", "flags", "visits", "players", "boards", "orders", "carts");
 
     // Hints must be delivered in the same way however old the frozen data is.
     static final DynamoConfig CONFIG = DynamoConfig.empty()
@@ -78,12 +88,35 @@ final class FrozenStores {
         }
     }
 
+    record Address(String city, String street) {
+        @Override
+        public String toString() {
+            return city + "/" + street;
+        }
+    }
+
+    /** Has fields that belong together, and nested records, so that a merge of a put with another call shows. */
+    record Order(int amount, String currency, String note, Map<String, Address> addresses) {
+        static final Order NEW = new Order(0, "", "", Map.of());
+
+        Order withNote(String text) {
+            return new Order(amount, currency, text, addresses);
+        }
+
+        @Override
+        public String toString() {
+            return amount + currency + " note=" + note + " addresses=" + new TreeMap<>(addresses);
+        }
+    }
+
     final Store<String> notes;
     final Store<String> flags;
     final Counters visits;
     final Records<Player> players;
     final Records<Board> boards;
+    final Records<Order> orders;
     final Store<AddWinsCart> carts;
+    final Claims names;
     private final Dynamo node;
 
     FrozenStores(Dynamo node) {
@@ -93,7 +126,9 @@ final class FrozenStores {
         visits = Counters.open(node, "visits");
         players = Records.open(node, "players", Player.NEW);
         boards = Records.open(node, "boards", Board.NEW);
+        orders = Records.open(node, "orders", Order.NEW);
         carts = node.store("carts", AddWinsCart.CODEC, AddWinsCart.RECONCILER);
+        names = Claims.open(node, "names");
     }
 
     /** Starts three nodes with N = 2, whose reads and writes need the given number of replicas. */
@@ -142,11 +177,17 @@ final class FrozenStores {
             case "visits" -> Optional.of(visits.get(key)).filter(count -> count != 0);
             case "players" -> players.get(key);
             case "boards" -> boards.get(key);
+            case "orders" -> orders.get(key);
             case "carts" -> carts.get(key).value().map(AddWinsCart::items);
             default -> throw new IllegalArgumentException(store);
         };
         return store + " " + key + " " + value.map(Object::toString).orElse(ABSENT)
                 + expiry(store, key).map(end -> " until " + end).orElse("");
+    }
+
+    /** Returns the line of {@link #CLAIMS} for a key: store, key and owner. */
+    String describeClaim(String key) {
+        return "names " + key + " " + names.owner(key).orElse(ABSENT);
     }
 
     Optional<Instant> expiry(String store, String key) {

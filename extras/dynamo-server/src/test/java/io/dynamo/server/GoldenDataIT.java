@@ -65,7 +65,7 @@ class GoldenDataIT {
 
     @BeforeAll
     static void currentVersion_hasItsFiles(@TempDir Path data) throws IOException {
-        Path release = GOLDEN.resolve(Library.VERSION);
+        Path release = GOLDEN.resolve(Frozen.name(Library.VERSION));
         if (Boolean.getBoolean("golden.write") && !Files.exists(release)) {
             write(Files.createDirectories(release), data);
         }

@@ -53,7 +53,7 @@ class FrozenSessionsIT {
 
     @BeforeAll
     static void currentVersion_hasItsFiles(@TempDir Path scratch) throws IOException {
-        Path release = Frozen.folder(Library.VERSION);
+        Path release = Frozen.folder(Frozen.name(Library.VERSION));
         if (Boolean.getBoolean("golden.write") && !Files.exists(release)) {
             write(Files.createDirectories(release), scratch);
         }

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that the data of releases is never changed or deleted. No option rewrites the list of checksums. */
 class FrozenFilesTest {
     private static final Path CHECKSUMS = Path.of("src/test/resources/frozen.sha256");
-    private static final Pattern FROZEN = Pattern.compile("/src/test/resources/(frozen|golden)/\\d+\\.[^/]+/[^./]");
+    private static final Pattern FROZEN =
+            Pattern.compile("/src/test/resources/(frozen|golden)/(\\d+\\.[^/]+|[0-9a-f]{8,40})/[^./]");
 
     @Test
     void filesOfReleases_haveTheirPinnedChecksums() throws IOException, NoSuchAlgorithmException {
