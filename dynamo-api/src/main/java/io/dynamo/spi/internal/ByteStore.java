@@ -184,8 +184,9 @@ public interface ByteStore {
      *     disables the check
      * @param tombstoneMetadata for the delete of a document, the emptied document that its tombstone keeps, so that a
      *     merge with a concurrent update does not restore the deleted content; else null
-     * @param isByKey whether a delete is meant for the key, whatever it holds. In a last-write-wins store, it then also
-     *     wins over earlier versions that {@code seen} lacks. A delete without a context always does
+     * @param isByKey whether the write is meant for the key, whatever it holds. In a last-write-wins store, a delete then
+     *     also wins over earlier versions that {@code seen} lacks, as one without a context always does. If a put has
+     *     found no value, its expiry then also applies to the earlier values that it has missed
      * @param isRemoval whether the write removes a document or a nested part of one, and so discards concurrent edits.
      *     If reads could miss it, it then waits for all reachable replicas (ADR 0058). Tombstone metadata implies it
      */
@@ -228,7 +229,7 @@ public interface ByteStore {
                     /* isRemoval= */ false);
         }
 
-        /** {@return a copy of this delete that is meant for the key} */
+        /** {@return a copy of this write that is meant for the key} */
         public Write byKey() {
             return new Write(
                     value, seen, expiry, id, attempt, sinceMillis, tombstoneMetadata, /* isByKey= */ true, isRemoval);

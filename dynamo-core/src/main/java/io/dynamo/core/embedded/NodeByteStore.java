@@ -235,7 +235,7 @@ final class NodeByteStore implements ByteStore {
                 read.answered(),
                 read.trace(),
                 services.lowWatermark().writersMillis(),
-                visible.tombstoneMetadataSeenBy(visible.context()));
+                StoredDocuments.tombstoneMetadata(unexpired));
     }
 
     private VersionSet visible(VersionSet set) {
@@ -365,6 +365,9 @@ final class NodeByteStore implements ByteStore {
         Expiry expiry =
                 isKept ? observed.keptExpiry(defaultExpiry) : Objects.requireNonNullElse(write.expiry(), defaultExpiry);
         boolean isDelete = write.value() == null;
+        Observed.Target target = seen == null
+                ? Observed.Target.NOTHING
+                : write.isByKey() && !options.restored() ? Observed.Target.KEY : Observed.Target.SEEN;
         boolean removesOnlySeen = isDelete && seen != null && !write.isByKey() && mode() != StoreMode.SIBLINGS;
         return new WriteCommand(
                 write.id(),
@@ -380,7 +383,7 @@ final class NodeByteStore implements ByteStore {
                 isDelete
                         ? Lifetime.UNKNOWN
                         : observed.nextLifetime(
-                                expiry, isKept, seen == null, write.id().epochMillis(), skewMillis()),
+                                expiry, isKept, target, write.id().epochMillis(), skewMillis()),
                 removesOnlySeen ? precedenceBelow(observed) : 0);
     }
 

@@ -10,6 +10,7 @@ import io.dynamo.core.versioning.ContextTokens.Seen;
 import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.ExpiredDocument;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ record TokenDelete(NodeCore node, Write delete, Seen seen) {
      */
     Write fromRead(Siblings read, String name) {
         Seen current = (Seen) read.context();
-        Optional<Document> document = TombstoneMetadata.mergedDocument(read);
+        Optional<Document> document = ExpiredDocument.mergeInto(TombstoneMetadata.mergedDocument(read), read);
         boolean isUpToDate = current.causal().covers(seen.causal());
         if (!isUpToDate && !node.health().missing().isEmpty()) {
             String problem = "delete " + name + ": no reachable replica has the document of this context";

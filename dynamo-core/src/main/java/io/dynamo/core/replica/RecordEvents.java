@@ -84,7 +84,7 @@ public final class RecordEvents {
 
     private static Optional<Instant> expiry(Version version, long endMillis) {
         if (version.isExpiryTombstone()) {
-            // An inherited expiry is not stored, and the time of the write is the only known bound.
+            // An expiry that a sibling has chosen is not stored, and the time of the write is the only known bound.
             return Optional.of(
                     Instant.ofEpochMilli(Math.max(version.expiresAtMillis(), HybridClock.millis(version.timestamp()))));
         }

@@ -16,6 +16,16 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
     /** What a blind write has seen. */
     public static final Observed NOTHING = new Observed(0, 0, 0, Lifetime.UNKNOWN);
 
+    /** What a write is meant to replace. */
+    public enum Target {
+        /** It has no context. Its value is added to the others, and shortens none. */
+        NOTHING,
+        /** The versions of its context. A concurrent value that has chosen its own expiry keeps it. */
+        SEEN,
+        /** The key's value, whatever it is. If its read has missed that value, its expiry still applies to it. */
+        KEY
+    }
+
     /** Returns the summary of versions of which only the highest timestamp is known. */
     public static Observed at(long timestamp) {
         return new Observed(timestamp, timestamp, Long.MAX_VALUE, Lifetime.UNKNOWN);
@@ -68,20 +78,21 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
      * Returns the lifetime of a value that replaces these versions.
      *
      * @param isKept whether the expiry is the result of {@link #keptExpiry}
-     * @param isBlind whether the writer has passed no context. Its value is added to the others, and shortens none
      * @param nowMillis the time of the write's id, so that all its attempts get the same lifetime
      * @param skewMillis how far that time may be ahead. A write that is later than this after the expiry that it has
      *     read begins a new life
      */
-    public Lifetime nextLifetime(Expiry expiry, boolean isKept, boolean isBlind, long nowMillis, long skewMillis) {
+    public Lifetime nextLifetime(Expiry expiry, boolean isKept, Target target, long nowMillis, long skewMillis) {
         boolean isAlive = endMillis != 0 && nowMillis - skewMillis < endMillis;
         boolean isShortened = !isKept && endOf(expiry, nowMillis) < endMillis;
         long beganMillis = isAlive && !isShortened ? lifetime.beganMillis() : nowMillis;
         boolean hasSeenNoChoice = endMillis == 0 && lifetime.rank() == 0;
-        long rank = !isKept && !isBlind
+        long rank = !isKept && target != Target.NOTHING
                 ? Math.max(nowMillis, lifetime.rank() + 1)
                 : hasSeenNoChoice ? -nowMillis : lifetime.rank();
-        boolean isCutShort = isAlive && (isShortened || lifetime.isCutShort());
+        boolean isCutShort = isAlive
+                ? isShortened || lifetime.isCutShort()
+                : !isKept && target == Target.SEEN && endOf(expiry, nowMillis) != Long.MAX_VALUE;
         return new Lifetime(beganMillis, isCutShort, rank, isKept, lifetime.previous());
     }
 

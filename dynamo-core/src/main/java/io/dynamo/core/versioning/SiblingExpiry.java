@@ -6,12 +6,15 @@ import java.util.List;
  * Computes when each of the concurrent values of a key expires (ADR 0029). It reads no clock. There are two rules:
  *
  * <ol>
- *   <li><b>An inherited expiry gives way to a later choice.</b> If one write shortens the lifetime while another keeps
- *       it, both values expire early. A value that was written after that earlier time is exempt: it would never have
- *       been readable.
- *   <li><b>A value lives as long as a sibling that has extended the key's life in time.</b> Siblings are parts of one
- *       value, so they normally expire together. A sibling from a later life of the key brings nothing back.
+ *   <li><b>The later choice ends a value that it overrules.</b> That is a value whose write has only kept the expiry, or
+ *       one that a call by key has missed when it created the key. A value that was written after the chosen time is
+ *       exempt: it would never have been readable.
+ *   <li><b>A value lives as long as a sibling that has extended the key's life in time.</b> A sibling from a later life
+ *       of the key brings nothing back.
  * </ol>
+ *
+ * <p>So values that were ever readable together expire together, and <b>without a write, a key changes only to
+ * absent</b>. Otherwise a sibling that records a delete or a removal could expire first, and uncover the old content.
  */
 final class SiblingExpiry {
     private SiblingExpiry() {}
@@ -48,29 +51,32 @@ final class SiblingExpiry {
         return writes.stream().anyMatch(write -> write == version);
     }
 
-    /** Applies the first rule. A choice counts even if its value has been dropped, or replaced by a later life. An expiry that was merely kept in an earlier life does not. */
+    /** Applies the first rule. A choice counts even if its value has been dropped, or replaced by a later life. */
     private static long shortened(Version value, List<Version> writes) {
         Lifetime lifetime = value.lifetime();
         long end = value.ownEndMillis();
-        if (lifetime.isInherited()) {
-            for (Version other : writes) {
-                if (!other.lifetime().isInherited()
-                        || other.lifetime().beganMillis() >= lifetime.previous().millis()) {
-                    end = Math.min(
-                            end,
-                            limit(
-                                    value,
-                                    other.expiresAtMillis(),
-                                    other.lifetime().rank()));
-                }
-                Lifetime.End previous = other.lifetime().previous();
-                // A writer that knew of that end has already taken it into account.
-                if (previous.rank() > lifetime.previous().rank()) {
-                    end = Math.min(end, limit(value, previous.millis(), previous.rank()));
-                }
+        for (Version other : writes) {
+            Lifetime chosen = other.lifetime();
+            if (hasMissed(chosen, lifetime) || (lifetime.isInherited() && !isOver(chosen, lifetime.previous()))) {
+                end = Math.min(end, limit(value, other.expiresAtMillis(), chosen.rank()));
+            }
+            Lifetime.End previous = chosen.previous();
+            // A writer that knew of that end has already taken it into account.
+            if (lifetime.isInherited() && previous.rank() > lifetime.previous().rank()) {
+                end = Math.min(end, limit(value, previous.millis(), previous.rank()));
             }
         }
         return end;
+    }
+
+    /** Returns whether a life began with a call by key that found no value, although an older life existed. */
+    private static boolean hasMissed(Lifetime younger, Lifetime older) {
+        return !younger.isCutShort() && older.beganMillis() < younger.beganMillis() && !older.equals(Lifetime.UNKNOWN);
+    }
+
+    /** Returns whether an expiry was merely kept in a life that has since ended, by the same choice or a later one. */
+    private static boolean isOver(Lifetime kept, Lifetime.End end) {
+        return kept.isInherited() && kept.beganMillis() < end.millis() && kept.rank() <= end.rank();
     }
 
     private static long limit(Version value, long chosenMillis, long rank) {
@@ -81,12 +87,9 @@ final class SiblingExpiry {
     private static boolean extendsLife(Version sibling, Version value, long endMillis) {
         Lifetime longer = sibling.lifetime();
         Lifetime shorter = value.lifetime();
-        // A writer that has found no value does not depend on an older one, so its later choice holds for its own.
-        boolean isUnseen = !shorter.isCutShort()
-                && longer.beganMillis() < shorter.beganMillis()
-                && !longer.equals(Lifetime.UNKNOWN);
-        if ((longer.isInherited() || isUnseen) && longer.rank() < shorter.rank()) {
-            return false;
+        if ((longer.isInherited() || hasMissed(shorter, longer)) && longer.rank() < shorter.rank()) {
+            // The sibling is overruled, so it normally lives longer only if it was written after the value's end.
+            return writtenMillis(sibling) < endMillis;
         }
         // If the sibling's life is the older one, the value's writer has cut it short or has never seen it. Only the
         // sibling's choice of its expiry can then have extended the value, unless its writer has made no choice either.

@@ -1,6 +1,7 @@
 package io.dynamo.core.versioning;
 
 import io.dynamo.api.WriteId;
+import io.dynamo.spi.internal.ExpiredDocument;
 import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param writeId the id that all attempts of the write share, by which a retry is recognized
  * @param content the value's bytes; null for a tombstone
  * @param tombstoneMetadata if the version deletes a CRDT, the emptied CRDT, which records what was removed so that a
- *     merge does not bring it back; otherwise null
+ *     merge does not bring it back. An expired CRDT leaves an {@link ExpiredDocument}; otherwise null
  * @param lifetime where the expiry comes from
  * @param precedence the timestamp with which it competes under last-write-wins. It equals {@code timestamp}, except for
  *     a delete with a context, which must not win over the versions that its caller has not seen
@@ -66,9 +67,17 @@ public record Version(
         return bytes == null ? 0 : bytes.length();
     }
 
-    /** Returns a tombstone with the same dot and timestamp, which is what readers see after the expiry. */
+    /** Returns a tombstone with the same dot and timestamp, and without metadata. */
     public Version asTombstone() {
         return withContent(null);
+    }
+
+    /** Returns the tombstone that readers see after the expiry. That of a document keeps an {@link ExpiredDocument}. */
+    Version expired() {
+        Slice metadata = content != null && StoredDocuments.isDocument(content)
+                ? ExpiredDocument.encode(content.bytes(), writeId).map(Slice::of).orElse(null)
+                : null;
+        return new Version(dot, timestamp, expiresAtMillis, writeId, null, metadata, lifetime, precedence);
     }
 
     /** Returns the same version with another value, and without tombstone metadata. */
@@ -91,7 +100,8 @@ public record Version(
         if (!isRetry()) {
             return 0;
         }
-        int hash = tombstoneMetadata == null ? 0 : Arrays.hashCode(tombstoneMetadata.bytes());
+        // Dropping an expired value must not change the digest of its record.
+        int hash = tombstoneMetadata == null || isExpiryTombstone() ? 0 : Arrays.hashCode(tombstoneMetadata.bytes());
         hash ^= lifetime.equals(Lifetime.UNKNOWN) ? 0 : Arrays.hashCode(lifetime.encoded());
         return hash ^ Long.hashCode(timestamp - precedence);
     }
@@ -102,7 +112,7 @@ public record Version(
 
     /** Returns whether this tombstone stands for an expired value rather than a delete. */
     public boolean isExpiryTombstone() {
-        return isTombstone() && (expiresAtMillis != 0 || lifetime.isInherited());
+        return isTombstone() && (expiresAtMillis != 0 || !lifetime.equals(Lifetime.UNKNOWN));
     }
 
     /** Returns when this version expires if it has no siblings; {@link Long#MAX_VALUE} for never. */

@@ -442,7 +442,7 @@ public final class VersionSet {
         for (int i = 0; i < ends.length; i++) {
             if (ends[i] != 0 && ends[i] <= wallMillis) {
                 seen = seen == versions ? versions.clone() : seen;
-                seen[i] = versions[i].asTombstone();
+                seen[i] = versions[i].expired();
             }
         }
         return seen == versions ? this : new VersionSet(context, seen);

@@ -3,6 +3,7 @@ package io.dynamo.internal.operation;
 import io.dynamo.api.Context;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.internal.ByteStore.Siblings;
+import io.dynamo.spi.internal.ExpiredDocument;
 import io.dynamo.spi.internal.SealingContext;
 
 /**
@@ -34,7 +35,7 @@ public final class DocumentContext extends Context {
     @Override
     protected byte[] encoded() {
         return read.context() instanceof SealingContext sealing
-                ? TombstoneMetadata.mergedDocument(read)
+                ? ExpiredDocument.mergeInto(TombstoneMetadata.mergedDocument(read), read)
                         .map(seen -> sealing.seal(Document.CODEC.encode(seen.outline())))
                         .orElseGet(sealing::toBytes)
                 : read.context().toBytes();

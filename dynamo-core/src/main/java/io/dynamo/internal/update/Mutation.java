@@ -11,6 +11,7 @@ import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.ExpiredDocument;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -83,9 +84,8 @@ final class Mutation<V> {
         CartRule.checkUpdate(current.value(), returned);
 
         WriteId id = writer.store.environment().newWriteId();
-        Optional<Document> cleared = current.history().map(Document::clear);
         Optional<V> value = DecodedRead.withDocument(
-                returned, document -> stamp(cleared.map(document::after).orElse(document), id));
+                returned, document -> stamp(replaced(document, current).map(document::after).orElse(document), id));
         byte[] bytes = value.map(present -> encode(present, current)).orElse(null);
         // A document without a root reads as a missing key, so it is stored as a delete, unless its codec wraps it.
         boolean isRootless = bytes != null
@@ -97,9 +97,9 @@ final class Mutation<V> {
             return new Result<>(value, encoded, before, /* isNoOp= */ true);
         }
 
-        boolean deletesDocument = value.isEmpty() && cleared.isPresent();
-        byte[] tombstoneMetadata =
-                deletesDocument ? Document.CODEC.encode(stamp(cleared.get(), id)) : isRootless ? bytes : null;
+        byte[] tombstoneMetadata = value.isEmpty() && current.history().isPresent()
+                ? Document.CODEC.encode(stamp(current.history().get().clear(), id))
+                : isRootless ? bytes : null;
         Write write = new Write(
                 encoded,
                 before.read().context(),
@@ -108,9 +108,22 @@ final class Mutation<V> {
                 Attempt.FIRST,
                 sinceMillis,
                 tombstoneMetadata,
-                /* isByKey= */ encoded == null && writer.isLastWriteWins(),
+                /* isByKey= */ encoded != null || writer.isLastWriteWins(),
                 isRemoval);
         return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
+    }
+
+    /**
+     * Returns the cleared document on which a new one is built. A put also replaces an expired document. An update does
+     * not, because its function would have kept the content if it had seen a concurrent renewal.
+     */
+    private Optional<Document> replaced(Document document, DecodedRead<V> current) {
+        boolean mayHaveExpired = current.value().isEmpty()
+                && !current.siblings().tombstoneMetadata().isEmpty();
+        Optional<Document> history = mayHaveExpired && document.isPendingPut()
+                ? ExpiredDocument.mergeInto(current.history(), current.siblings())
+                : current.history();
+        return history.map(Document::clear);
     }
 
     private byte[] encode(V value, DecodedRead<V> current) {

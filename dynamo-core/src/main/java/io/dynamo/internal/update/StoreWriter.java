@@ -23,6 +23,7 @@ import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.ExpiredDocument;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -218,7 +219,7 @@ public final class StoreWriter<V> {
     /** Builds a delete whose {@link TombstoneMetadata} removes the documents that a read has seen. */
     private Write newDocumentDelete(Operation<?> operation, Siblings read, long lowWatermarkMillis) {
         Write delete = newDelete(operation, read.context());
-        return TombstoneMetadata.mergedDocument(read)
+        return ExpiredDocument.mergeInto(TombstoneMetadata.mergedDocument(read), read)
                 .map(seen -> {
                     // Only queued operations may continue the key's actor: concurrent ones could use a counter twice.
                     boolean isInTurn = operation instanceof QueuedOperation;
@@ -236,20 +237,22 @@ public final class StoreWriter<V> {
     }
 
     private static Write newDelete(Operation<?> operation, Context seen) {
-        Write delete = newWrite(operation, /* value= */ null, seen, /* isDocument= */ false);
-        return operation instanceof QueuedOperation ? delete.byKey() : delete;
+        return newWrite(operation, /* value= */ null, seen, /* isDocument= */ false);
     }
 
     /** Builds a write with the caller's id or a new one. The time in a caller's id counts as a document's stamp. */
     private static Write newWrite(Operation<?> operation, byte @Nullable [] value, Context seen, boolean isDocument) {
         Expiry expiry = operation.options.expiry();
         RequestOptions.Id given = operation.options.id();
+        Write write;
         if (given == null) {
             WriteId id = operation.environment.newWriteId();
-            return new Write(value, seen, expiry, id, Attempt.ANONYMOUS, Operation.UNSTAMPED, null);
+            write = new Write(value, seen, expiry, id, Attempt.ANONYMOUS, Operation.UNSTAMPED, null);
+        } else {
+            Attempt attempt = given.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
+            long sinceMillis = isDocument ? given.id().epochMillis() : Operation.UNSTAMPED;
+            write = new Write(value, seen, expiry, given.id(), attempt, sinceMillis, null);
         }
-        Attempt attempt = given.isRetry() ? Attempt.RETRY_ELSEWHERE : Attempt.FIRST;
-        long sinceMillis = isDocument ? given.id().epochMillis() : Operation.UNSTAMPED;
-        return new Write(value, seen, expiry, given.id(), attempt, sinceMillis, null);
+        return operation instanceof QueuedOperation ? write.byKey() : write;
     }
 }

@@ -47,6 +47,18 @@ class LifetimePropertyTest {
     }
 
     @Test
+    void withoutAWrite_aKeyChangesOnlyToAbsent() {
+        Cases.sample(CASES, random -> {
+            VersionSet all = history(random).stream().reduce(VersionSet.EMPTY, VersionSet::merge);
+            VersionSet first = all.asOf(10L * STEP_MILLIS);
+            VersionSet later = first.asOf(10L * STEP_MILLIS + random.nextInt(END_MILLIS));
+            if (later.hasValue()) {
+                assertThat(later).isEqualTo(first);
+            }
+        });
+    }
+
+    @Test
     void writeThatKeepsTheExpiry_besideOneThatSetsIt_expiresWithIt() {
         Cases.sample(CASES, random -> {
             VersionSet read = write(VersionSet.EMPTY, 1, random.nextBoolean() ? 0 : 100 + random.nextInt(END_MILLIS));
@@ -80,6 +92,7 @@ class LifetimePropertyTest {
         Observed observed = Observed.of(read, /* timestamp= */ 0, now);
         boolean isKept = lifetimeMillis == 0;
         Expiry expiry = isKept ? observed.keptExpiry(new Expiry(0, 0)) : new Expiry(lifetimeMillis, 0);
+        Observed.Target target = lifetimeMillis % 3 == 1 ? Observed.Target.SEEN : Observed.Target.KEY;
         long timestamp = HybridClock.at(now * 1_000);
         Version version = new Version(
                 new Dot(new Actor(1, 1, step), 1),
@@ -88,7 +101,7 @@ class LifetimePropertyTest {
                 new WriteId(now, step),
                 Slice.of(new byte[] {(byte) step}),
                 null,
-                observed.nextLifetime(expiry, isKept, /* isBlind= */ false, now, /* skewMillis= */ 0),
+                observed.nextLifetime(expiry, isKept, target, now, /* skewMillis= */ 0),
                 timestamp);
         return VersionSet.of(read.context(), List.of(version));
     }

@@ -162,7 +162,7 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 attempt,
                 sinceMillis,
                 null,
-                /* isByKey= */ false,
+                put.getByKey(),
                 put.getIsRemoval());
     }
 

@@ -42,9 +42,8 @@ class RecordExpiryTest {
         assertThat(b.get("k")).isEmpty();
     }
 
-    /** corner-cases.md describes this limit, and the simulation accepts it as {@code EXPIRED_VALUE_UNSEEN}. */
     @Test
-    void put_thatFindsTheKeyExpired_removesNothingFromTheSideThatStillHasTheLongerLifetime() {
+    void put_thatFindsTheKeyExpired_replacesItOnTheSideThatStillHasTheLongerLifetime() {
         DynamoConfig config = DynamoConfig.of(Map.of("storage.engine", "memory", "quorum.r", "1", "quorum.w", "1"));
         SimulatedCluster cluster = SimulatedCluster.start(1, 2, config);
         Records<Cart> a = Records.open(cluster.open("a"), "carts", EMPTY);
@@ -60,6 +59,6 @@ class RecordExpiryTest {
         cluster.heal();
         cluster.run(Duration.ofMinutes(1));
 
-        assertThat(b.get("k")).contains(new Cart("alice", Set.of("tea", "book"), 1));
+        assertThat(b.get("k")).contains(new Cart("alice", Set.of("book"), 1));
     }
 }

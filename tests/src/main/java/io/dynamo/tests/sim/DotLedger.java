@@ -153,7 +153,8 @@ final class DotLedger {
                 && (other.isExpiryTombstone() || Objects.equals(first.content(), other.content()))
                 && (first.isRetry()
                         || (first.timestamp() == other.timestamp()
-                                && Objects.equals(first.tombstoneMetadata(), other.tombstoneMetadata())));
+                                && (other.isExpiryTombstone()
+                                        || Objects.equals(first.tombstoneMetadata(), other.tombstoneMetadata()))));
     }
 
     private void enterWrite(String node, String key, Version version) {

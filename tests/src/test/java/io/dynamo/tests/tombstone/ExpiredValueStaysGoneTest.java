@@ -3,6 +3,7 @@ package io.dynamo.tests.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
+import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
@@ -61,16 +62,30 @@ class ExpiredValueStaysGoneTest {
     }
 
     @Test
-    void briefValue_putOnFallbacks_isNotExtendedByTheValueThatItHasMissed() {
+    void briefValue_putOnFallbacks_endsWithTheValueThatItHasMissed() {
         Store<String> large = open(0, Codec.utf8(), Reconciler.siblings());
         Store<String> small = open(3, Codec.utf8(), Reconciler.siblings());
         large.put("k", "lasting", LASTING);
         cluster.isolate(nodes.get(3), nodes.get(4));
         cluster.run(Duration.ofSeconds(10));
-        small.put("k", "brief", BRIEF);
+        small.put("k", "brief", Option.expiresAfter(Duration.ofSeconds(30)));
         heal();
+        assertThat(large.get("k").siblings()).containsExactlyInAnyOrder("lasting", "brief");
 
-        assertThat(large.get("k").siblings()).containsExactly("lasting");
+        cluster.run(Duration.ofSeconds(11));
+        assertThat(large.get("k").siblings()).isEmpty();
+    }
+
+    @Test
+    void briefValue_putWithAContext_staysAsLongAsTheValueThatItHasNotSeen() {
+        Store<String> store = open(0, Codec.utf8(), Reconciler.siblings());
+        Context absent = store.get("k").context();
+        store.put("k", "lasting");
+        cluster.run(Duration.ofSeconds(1));
+        store.put("k", "brief", absent, BRIEF);
+        cluster.run(Duration.ofSeconds(15));
+
+        assertThat(store.get("k").siblings()).containsExactlyInAnyOrder("lasting", "brief");
     }
 
     private static void add(Store<AddWinsCart> carts, String item, Option... options) {

@@ -3,11 +3,13 @@ package io.dynamo.tests.tombstone;
 import static io.dynamo.tests.scripted.TestCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Claims;
 import io.dynamo.api.Context;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.core.versioning.Version;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
@@ -185,6 +187,31 @@ class SiblingExpiryTest {
     private static void assertRestored(TestCluster cluster) {
         cluster.time.run(SECOND.multipliedBy(3));
         NODES.forEach(id -> assertThat(cluster.values(id, "k")).hasSize(2).contains("brief"));
+    }
+
+    @Test
+    void claim_isNotEndedByALateBallotThatHasMissedIt() {
+        try (TestCluster cluster = dropping()) {
+            Claims a = Claims.open(cluster.node("a"), "names");
+            Claims c = Claims.open(cluster.node("c"), "names");
+            assertThat(c.owner("k")).isEmpty();
+            cluster.network.hold(message -> message.touches("c") && !message.is(GetReplicaRequest.class));
+            var late = c.async().claim("k", "late", BRIEF).toCompletableFuture();
+            cluster.time.run(Duration.ofMillis(10));
+            assertThat(a.claim("k", "owner")).isTrue();
+            cluster.time.run(Duration.ofMillis(10));
+
+            // The late claimant stores its ballot, and cannot read again.
+            cluster.network.lose(message -> message.is(GetReplicaRequest.class));
+            cluster.network.deliverHeld(1);
+            cluster.time.run(Duration.ofSeconds(5));
+            assertThat(late).isCompletedExceptionally();
+            assertThat(cluster.held("a", "names", "k").versions()).hasSize(2);
+            cluster.network.heal();
+
+            cluster.time.run(Duration.ofMinutes(10));
+            assertThat(a.owner("k")).contains("owner");
+        }
     }
 
     @Test
