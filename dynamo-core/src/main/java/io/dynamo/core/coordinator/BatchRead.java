@@ -50,6 +50,7 @@ final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
                     && coordinator
                             .writeHolders(store.name(), key.partition(), terms.required())
                             .isEmpty()
+                    && !coordinator.areHoldersUnknown(store.name(), key.partition(), terms.required())
                     && coordinator.writableNodesToRead(store.name(), key.partition(), terms.required()) == 0) {
                 addIfEligible(key, list);
             }

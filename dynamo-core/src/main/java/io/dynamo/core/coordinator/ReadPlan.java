@@ -32,4 +32,8 @@ public record ReadPlan(
                 /* isForClient= */ false,
                 /* isPrDefault= */ false);
     }
+
+    ReadPlan withTimeout(long leftNanos) {
+        return new ReadPlan(r, pr, askAll, leftNanos, trace, session, isForClient, isPrDefault);
+    }
 }

@@ -14,8 +14,7 @@ final class WriteHolders {
 
     /** Returns the connected nodes to ask: primaries, and at most N fallbacks. Empty if any R primaries will do. */
     static List<Peer> of(PreferenceList list, int r, int w) {
-        // R = 1 chooses speed over freshness, unless writes need all primaries.
-        if (isSettled(list) || (r == 1 && w < list.primaryCount())) {
+        if (isSettled(list) || prefersSpeed(list, r, w)) {
             return List.of();
         }
         List<Peer> all = Arrays.asList(list.peers());
@@ -46,6 +45,28 @@ final class WriteHolders {
             holders.removeIf(peer -> !isNear(peer));
         }
         return holders;
+    }
+
+    /**
+     * Returns whether this node has started too recently to know the holders: several members are not linked, so that
+     * they may have every copy of a write, and one of them may be about to answer.
+     */
+    static boolean areUnknown(PreferenceList list, int r, int w) {
+        for (Peer peer : list.peers()) {
+            if (peer.isAwaited()) {
+                return !prefersSpeed(list, r, w)
+                        && Arrays.stream(list.peers())
+                                        .filter(other -> !other.isLinked())
+                                        .count()
+                                > 1;
+            }
+        }
+        return false;
+    }
+
+    /** R = 1 chooses speed over freshness, unless writes need all primaries. */
+    private static boolean prefersSpeed(PreferenceList list, int r, int w) {
+        return r == 1 && w < list.primaryCount();
     }
 
     private static boolean isSettled(PreferenceList list) {

@@ -1,5 +1,6 @@
 package io.dynamo.core.link;
 
+import io.dynamo.core.peer.HeartbeatTiming;
 import java.util.List;
 
 /**
@@ -9,7 +10,11 @@ import java.util.List;
 public final class HandoffReport {
     // Two minutes, in which anti-entropy normally repairs what a member that stays down cannot hand off.
     private static final int REPAIR_ROUNDS = 600;
+    // As long as a linked member may be silent before it is missing, plus the round that has already begun.
+    private static final int FIRST_REPORT_ROUNDS =
+            (int) (HeartbeatTiming.NOTICE_NANOS / HeartbeatTiming.ROUND_NANOS) + 1;
 
+    private final RoundTimer sinceAwaited = new RoundTimer(FIRST_REPORT_ROUNDS);
     private final RoundTimer sinceLinked = new RoundTimer(REPAIR_ROUNDS);
     private final RoundTimer sinceCutOff = new RoundTimer(REPAIR_ROUNDS);
     private volatile List<String> targets = List.of();
@@ -25,6 +30,7 @@ public final class HandoffReport {
 
     /** Counts one heartbeat round. The report of a member that stays down is eventually dropped. */
     public void countRound(boolean isLinked) {
+        sinceAwaited.countRound();
         sinceCutOff.countRound();
         sinceLinked.countRound();
         if (isLinked) {
@@ -46,5 +52,19 @@ public final class HandoffReport {
 
     boolean wasCutOff() {
         return sinceCutOff.isRunning();
+    }
+
+    /** Begins the limited wait for the member's first report, after this node has started. */
+    public void startAwaiting() {
+        sinceAwaited.restart();
+    }
+
+    /** Ends that wait, because the report has arrived, or the member cannot be reached. */
+    public void stopAwaiting() {
+        sinceAwaited.stop();
+    }
+
+    boolean isAwaited() {
+        return sinceAwaited.isRunning();
     }
 }

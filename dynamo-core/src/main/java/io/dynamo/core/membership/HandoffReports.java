@@ -16,11 +16,31 @@ final class HandoffReports {
     private final Lanes held;
     // The number of the last heartbeat that was created before this node's report changed.
     private volatile long outdatedNumber;
+    private volatile boolean hasAnyReport;
 
     HandoffReports(Collection<PeerLink> links, PeerLink self, Lanes held) {
         this.links = links;
         this.self = self;
         this.held = held;
+    }
+
+    /** Gives the members that are not linked a moment to report, because this node has only just started. */
+    void awaitFirstReports() {
+        links.stream()
+                .filter(link -> !link.isLinked() && !link.isRemoved())
+                .forEach(link -> link.handoffReport().startAwaiting());
+    }
+
+    /** Records an accepted heartbeat. The first one renews the wait for the others, as the network may start slowly. */
+    void onReport(PeerLink link, long nowNanos) {
+        link.handoffReport().stopAwaiting();
+        if (!hasAnyReport) {
+            hasAnyReport = true;
+            awaitFirstReports();
+        }
+        if (link.wasCutOff()) {
+            updateCutOff(nowNanos);
+        }
     }
 
     /** Counts one heartbeat round, and updates this node's own report. Returns whether that has changed. */
@@ -43,7 +63,7 @@ final class HandoffReports {
     }
 
     /** Marks the missing members if there are several, and clears all marks if there is none. */
-    void updateCutOff(long nowNanos) {
+    private void updateCutOff(long nowNanos) {
         List<PeerLink> missing =
                 links.stream().filter(link -> link.isMissing(nowNanos)).toList();
         if (missing.isEmpty()) {

@@ -227,9 +227,7 @@ final class Handshake {
         link.link(heartbeat, now);
         isOwnIdInUse = false;
         refusingIncarnationId = 0;
-        if (link.wasCutOff()) {
-            node.reports().updateCutOff(now);
-        }
+        node.reports().onReport(link, now);
         services.incarnations()
                 .knownIncarnations()
                 .recordRunning(

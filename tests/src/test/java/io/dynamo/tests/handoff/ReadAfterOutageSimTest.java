@@ -7,8 +7,10 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Entry;
 import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.json.Records;
 import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,62 @@ class ReadAfterOutageSimTest {
         cluster.heal();
 
         assertUpdatesKeep(written, "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 1_300})
+    void update_onARestartedNodeThatHearsTheHoldersLast_buildsOnThePut(int millis) {
+        List<String> written = putDuringLongPartition();
+        restartHearingLate(Duration.ofMillis(millis), "d", "e");
+
+        assertUpdatesKeep(written, "a");
+    }
+
+    @Test
+    void update_onARestartedNodeWhileOneHolderStaysDown_waitsForTheOther() {
+        List<String> written = putDuringLongPartition();
+        cluster.crash("d");
+        restartHearingLate(Duration.ofSeconds(1), "e");
+
+        assertUpdatesKeep(written, "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void getAllAndScan_onARestartedNode_returnTheAcknowledgedPuts(boolean isScan) {
+        List<String> written = putDuringLongPartition();
+        restartHearingLate(Duration.ofSeconds(1), "d", "e");
+
+        Stream<ReadResult<String>> reads =
+                isScan ? notes("a").scan("").map(Entry::read) : notes("a").getAll(written).reads().values().stream();
+
+        assertThat(reads)
+                .hasSameSizeAs(written)
+                .allMatch(read -> read.value().orElseThrow().equals("new"));
+    }
+
+    @Test
+    void reads_onANodeThatRestartsBesideTwoSilentMembers_succeed_andAreSlowOnlyAtFirst() {
+        restartHearingLate(Duration.ofMinutes(1), "d", "e");
+        Duration opened = cluster.now();
+        String key = KEYS.stream()
+                .filter(each -> LARGE_SIDE.containsAll(NodeInspector.of(cluster.node("a"))
+                        .place("notes", each)
+                        .preferenceList()
+                        .subList(0, 3)))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(notes("a").get(key, Option.r(1)).value()).contains("old");
+        assertThat(cluster.now().minus(opened)).isLessThan(Duration.ofMillis(10));
+        assertThat(notes("a").get(key, Option.timeout(Duration.ofMillis(200))).value())
+                .contains("old");
+        assertThat(notes("a").get(key).value()).contains("old");
+        assertThat(cluster.now().minus(opened)).isLessThan(Duration.ofMillis(1_700));
+        cluster.run(Duration.ofMillis(200));
+        Duration later = cluster.now();
+        assertThat(notes("a").get(key).value()).contains("old");
+        assertThat(cluster.now().minus(later)).isLessThan(Duration.ofMillis(10));
     }
 
     @ParameterizedTest
@@ -191,6 +250,16 @@ class ReadAfterOutageSimTest {
 
         assertThat(written).allMatch(key -> valueOf(key).startsWith("new"));
         assertReadsAreNarrow();
+    }
+
+    /** Heals the network, and restarts node a, which hears from some members later than from the others. */
+    private void restartHearingLate(Duration delay, String... late) {
+        cluster.crash("a");
+        cluster.heal();
+        for (String id : late) {
+            cluster.clog(id, "a", delay);
+        }
+        cluster.open("a");
     }
 
     private void assertReadsAreNarrow() {
