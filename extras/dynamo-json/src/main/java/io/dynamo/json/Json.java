@@ -14,7 +14,7 @@ public final class Json {
     /**
      * Returns a JSON codec for an ordinary store, in which each write replaces the whole value. The codec sorts
      * property names and set elements, so that equal values encode to equal bytes. It honours Jackson 3's annotations
-     * and ignores unknown properties. Nothing is merged, so {@link Sum} and {@link Id} apply only in {@link Records}.
+     * and ignores unknown properties, but {@code JsonInclude} leaves out only nulls. Nothing is merged, so {@link Sum} and {@link Id} apply only in {@link Records}.
      *
      * <p>It stores the fields of a class, including private and final ones, unless they are {@code transient}. It calls
      * a getter or setter only if a Jackson annotation asks for it. Encoding throws {@link IllegalArgumentException} for

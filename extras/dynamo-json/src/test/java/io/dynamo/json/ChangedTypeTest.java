@@ -21,6 +21,7 @@ import java.time.OffsetDateTime;
 import java.time.Year;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -161,7 +163,10 @@ class ChangedTypeTest {
                 arguments(new AsDay(null), "'2026-01-01T10:30:00'"),
                 arguments(new AsDay(null), "''"),
                 arguments(new AsLocal(null), "'2026-01-01T10:30:00Z'"),
-                arguments(new AsInstant(null), "'2026-01-01T10:30:00+02:00'"),
+                arguments(new AsInstant(null), "'2026-01-01T10:30:00'"),
+                arguments(new AsInstant(null), "'2026-02-30T10:30:00+02:00'"),
+                arguments(new AsLocal(null), "'2026-01-01T10:30:00+02:00'"),
+                arguments(new AsDate(null), "'2026-01-01T10:30:00.000001+02:00'"),
                 arguments(new AsZoned(null), "1790000000"),
                 arguments(new AsDate(null), "'2026-01-01T10:30:00.000000001Z'"),
                 arguments(new AsLocaleKeys(null), "{'sr@latin':1}"),
@@ -230,6 +235,52 @@ class ChangedTypeTest {
     void valueThatFitsTheNewType_isRead(Record newer, String stored, Record expected) {
         assertThat(read(newer, stored)).usingRecursiveComparison().isEqualTo(expected);
         assertThat(decode(newer, stored)).usingRecursiveComparison().isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2026-01-01T01:00:00+01:00",
+                "2026-01-01T01:00:00.0000000+01:00",
+                "2026-01-01T01:00:00.000+0100",
+                "2026-01-01t01:00+01",
+                "2026-01-01 01:00:00+01",
+                "2026-01-01 01:00:00 +0100"
+            })
+    void timeWithAnOffset_isReadByEveryTypeForAPointInTime(String text) {
+        record AsCalendar(@Whole Calendar value) {}
+        OffsetDateTime time = OffsetDateTime.parse("2026-01-01T01:00:00+01:00");
+        String stored = "'" + text + "'";
+
+        for (Record expected : List.of(
+                new AsInstant(time.toInstant()),
+                new AsOffset(time),
+                new AsZoned(time.toZonedDateTime()),
+                new AsDate(Date.from(time.toInstant())))) {
+            assertThat(List.of(read(expected, stored), decode(expected, stored)))
+                    .containsOnly(expected);
+        }
+        assertThat(((AsCalendar) decode(new AsCalendar(null), stored)).value.toInstant())
+                .isEqualTo(time.toInstant());
+    }
+
+    @Test
+    void instantsWithAnOffset_canBeRemovedFromCollections() {
+        record Offsets(Set<OffsetDateTime> set, List<OffsetDateTime> list, Map<OffsetDateTime, String> map) {}
+        record Instants(Set<Instant> set, List<Instant> list, Map<Instant, String> map) {}
+        OffsetDateTime time = OffsetDateTime.parse("2025-12-31T18:30:00-05:30");
+        Instants empty = new Instants(Set.of(), List.of(), Map.of());
+        Writers writers = new Writers();
+        Document stored = writers.put(
+                Document.EMPTY,
+                new Offsets(Set.of(), List.of(), Map.of()),
+                new Offsets(Set.of(time), List.of(time), Map.of(time, "a")));
+
+        Instant instant = time.toInstant();
+        assertThat(writers.read(stored, empty))
+                .isEqualTo(new Instants(Set.of(instant), List.of(instant), Map.of(instant, "a")));
+        assertThat(writers.read(writers.update(stored, empty, _ -> empty), empty))
+                .isEqualTo(empty);
     }
 
     @Test

@@ -164,6 +164,8 @@ class LenientClassTest {
     }
 
     static class Filtered {
+        int rank;
+
         @JsonIncludeProperties("name")
         Person person;
     }
@@ -174,12 +176,12 @@ class LenientClassTest {
 
         assertThat(List.of(
                         update(Tolerant.class, stored, old -> old.name = "bob"),
-                        update(ReadOnly.class, stored, old -> old.name = "bob"),
-                        replace(FromMap.class, stored, old -> new FromMap("bob")),
-                        replace(FromTree.class, stored, old -> new FromTree("bob"))))
+                        update(ReadOnly.class, stored, old -> old.name = "bob")))
                 .containsOnly("{'limit':5,'name':'bob'}");
-        assertThat(update(Filtered.class, "{'person':" + stored + "}", old -> old.person.name = "bob"))
-                .isEqualTo("{'person':{'limit':5,'name':'bob'}}");
+        assertThat(List.of(replace(FromMap.class, stored, old -> old), replace(FromTree.class, stored, old -> old)))
+                .containsOnly(stored);
+        assertThat(update(Filtered.class, "{'person':" + stored + "}", old -> old.rank++))
+                .isEqualTo("{'person':" + stored + ",'rank':1}");
     }
 
     @Test
@@ -193,13 +195,13 @@ class LenientClassTest {
         record Team(Tolerant lead, User deputy, Map<Tier, Integer> seats) {}
         String stored = "{'deputy':{'name':'cy','removed':1},'lead':{'limit':5,'name':'ann'},'seats':{'OLD':1}}";
 
-        assertThat(update(Team.class, stored, old -> old.lead.name = "bob"))
+        assertThat(update(Team.class, stored, old -> old.deputy.name = "di"))
                 .isEqualTo(
-                        "{'deputy':{'initial':'c','name':'cy'},'lead':{'limit':5,'name':'bob'},'seats':{'BASIC':1}}");
+                        "{'deputy':{'initial':'d','name':'di'},'lead':{'limit':5,'name':'ann'},'seats':{'BASIC':1}}");
     }
 
     @Test
-    void fieldsThatAWholeValueDiscardsItself_stayStored() {
+    void fieldsThatAWholeValueDiscardsItself_refuseItsChange() {
         record Member(String name, int limit) {}
         record NewTeam(
                 @Whole Member a,
@@ -208,17 +210,17 @@ class LenientClassTest {
                 @Whole Member d) {}
         record Team(@Whole Tolerant a, @Whole ReadOnly b, FromMap c, FromTree d) {}
         Member ann = new Member("ann", 5);
-        Member bob = new Member("bob", 5);
         NewTeam none = new NewTeam(null, null, null, null);
         Document stored = writers.put(Document.EMPTY, none, new NewTeam(ann, ann, ann, ann));
 
-        stored = writers.update(stored, new Team(null, null, null, null), old -> {
-            old.a.name = "bob";
-            old.b.name = "bob";
-            return new Team(old.a, old.b, new FromMap("bob"), new FromTree("bob"));
-        });
-
-        assertThat(writers.read(stored, none)).isEqualTo(new NewTeam(bob, bob, bob, bob));
+        Stream.<UnaryOperator<Team>>of(
+                        old -> new Team(new Tolerant(), old.b, old.c, old.d),
+                        old -> new Team(old.a, new ReadOnly(), old.c, old.d),
+                        old -> new Team(old.a, old.b, new FromMap("bob"), old.d),
+                        old -> new Team(old.a, old.b, old.c, new FromTree("bob")))
+                .forEach(change -> assertThatIllegalStateException()
+                        .isThrownBy(() -> writers.update(stored, new Team(null, null, null, null), change))
+                        .withMessageContaining("[limit]"));
     }
 
     @Test
@@ -371,15 +373,15 @@ class LenientClassTest {
     }
 
     @Test
-    void ignoredFieldOfAWholeValue_staysStored() {
+    void ignoredFieldOfAWholeValue_refusesItsChange() {
         record OldUser(String name, String hash) {}
         record OldTeam(@Whole OldUser lead) {}
         record Team(@Whole User lead) {}
         Document stored = writers.put(Document.EMPTY, new OldTeam(null), new OldTeam(new OldUser("ann", "h")));
 
-        stored = writers.change(stored, new Team(null), team -> team.lead.name = "bob");
-
-        assertThat(writers.read(stored, new OldTeam(null)).lead).isEqualTo(new OldUser("bob", "h"));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> writers.change(stored, new Team(null), team -> team.lead.name = "bob"))
+                .withMessageContaining("[hash]");
     }
 
     @Test
@@ -393,16 +395,16 @@ class LenientClassTest {
     }
 
     @Test
-    void unknownConstantOfAWholeValue_staysStored() {
+    void unknownConstantOfAWholeValue_isNotPassedToItsSuccessor() {
         record NewPlan(String tier, int seats) {}
         record Plan(Tier tier, int seats) {}
         record NewTenant(@Whole NewPlan plan) {}
         record Tenant(@Whole Plan plan) {}
         Document stored = writers.put(Document.EMPTY, new NewTenant(null), new NewTenant(new NewPlan("GOLD", 1)));
 
-        stored = writers.update(stored, new Tenant(null), old -> new Tenant(new Plan(old.plan.tier, 2)));
-
-        assertThat(writers.read(stored, new NewTenant(null)).plan).isEqualTo(new NewPlan("GOLD", 2));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> writers.update(stored, new Tenant(null), _ -> new Tenant(new Plan(Tier.OTHER, 2))))
+                .withMessageContaining("@JsonAlias");
     }
 
     @Test

@@ -43,7 +43,7 @@ class UnknownFieldTest {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record OldOrder(OldLine first, List<OldLine> lines, Set<OldLine> saved, Map<String, OldLine> bySku) {}
 
-    record Order(Line first, List<Line> lines, Set<Line> saved, Map<String, Line> bySku, boolean isBlocked) {}
+    record Order(Line first, List<Line> lines, Set<Line> saved, Map<String, Line> bySku, Boolean isBlocked) {}
 
     record OldWhole(@Whole OldOrder order) {}
 
@@ -69,7 +69,9 @@ class UnknownFieldTest {
                     .update("k", old -> old.map(change));
             return newer.get("k").value().orElseThrow();
         } else if (way == Way.WHOLE) {
-            Document stored = writers.put(Document.EMPTY, new NewWhole(null), new NewWhole(ORDER));
+            // With an unknown field of its own, an indivisible order could not change at all.
+            Order order = new Order(A, ORDER.lines, ORDER.saved, ORDER.bySku, /* isBlocked= */ null);
+            Document stored = writers.put(Document.EMPTY, new NewWhole(null), new NewWhole(order));
             stored = writers.update(stored, new OldWhole(null), old -> new OldWhole(change.apply(old.order)));
             return writers.read(stored, new NewWhole(null)).order;
         }
@@ -82,12 +84,12 @@ class UnknownFieldTest {
         return updateByOldRelease(way, Player.inPlace(change));
     }
 
-    @ParameterizedTest
-    @EnumSource(Way.class)
-    void editOfFieldsAndMapValues_keepsNewFieldsAtEveryLevel(Way way) {
+    @Test
+    void editOfMergedFieldsAndMapValues_keepsNewFieldsAtEveryLevel() {
         OldLine edited = new OldLine("a", 2);
 
-        Order order = updateByOldRelease(way, old -> new OldOrder(edited, old.lines, old.saved, Map.of("a", edited)));
+        Order order =
+                updateByOldRelease(Way.MERGED, old -> new OldOrder(edited, old.lines, old.saved, Map.of("a", edited)));
 
         Line expected = new Line("a", 2, true);
         assertThat(order).isEqualTo(new Order(expected, ORDER.lines, ORDER.saved, Map.of("a", expected), true));

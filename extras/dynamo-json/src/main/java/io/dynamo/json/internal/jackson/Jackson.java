@@ -96,6 +96,7 @@ public final class Jackson {
                         .setDeserializerModifier(new Singletons())
                         .addKeySerializer(Locale.class, new LocaleKeyWriter())
                         .addKeyDeserializer(Locale.class, new LocaleKeyReader()))
+                .addModule(new SimpleModule("omissions").setSerializerModifier(new Omissions()))
                 .addHandler(UnknownFields.HANDLER)
                 // By default, Jackson neither writes a field without a getter nor reads a final one.
                 .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))

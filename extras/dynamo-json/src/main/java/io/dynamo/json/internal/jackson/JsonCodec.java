@@ -70,7 +70,7 @@ public final class JsonCodec implements MeasuringCodec<Object>, PreservingCodec<
             byte[] stored = new byte[sibling.remaining()];
             sibling.duplicate().get(stored);
             try {
-                byte[] kept = UnknownFields.keep(MAPPER, type, name, stored, updated);
+                byte[] kept = UnknownFields.keepInValueOfKey(MAPPER, type, name, stored, updated);
                 if (kept != null && preserved != null && !Arrays.equals(kept, preserved)) {
                     throw Refusals.erasesUnknown(name, "those in which its concurrent values differ");
                 }

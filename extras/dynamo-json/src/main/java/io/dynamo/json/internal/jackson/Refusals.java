@@ -83,7 +83,7 @@ public final class Refusals {
     static IllegalStateException erasesUnknown(String field, String names) {
         return new IllegalStateException(String.format(
                 Locale.ROOT,
-                "nothing is stored, because the update of %.200s could erase fields that this class does not declare: %.200s."
+                "nothing is stored, because the update of %.200s could erase or misplace fields that this class does not declare: %.200s."
                         + " Make the change with the release that declares them. If you have removed them for good, list them"
                         + " in @JsonIgnoreProperties on their class",
                 field,

@@ -48,7 +48,8 @@ import tools.jackson.databind.util.ClassUtil;
  * Otherwise, the field has changed its type, and Jackson would guess: it reads 200 as the byte -56, "007" as 7, null as
  * 0, and milliseconds as seconds.
  *
- * <p>A codec also accepts the unambiguous forms in which Jackson 2 and other languages write these types.
+ * <p>{@link ForeignTimes} are always read. A codec also accepts the other unambiguous forms in which Jackson 2 and other
+ * languages write these types.
  */
 @SuppressWarnings("serial") // never serialized
 final class StrictReaders extends ValueDeserializerModifier {
@@ -127,7 +128,8 @@ final class StrictReaders extends ValueDeserializerModifier {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String text, DeserializationContext context) {
-                Object key = reader.deserializeKey(text, context);
+                Object time = ForeignTimes.read(type.getRawClass(), text, context);
+                Object key = time != null ? time : reader.deserializeKey(text, context);
                 if (text.equals(Jackson.plainName(key))) {
                     return key;
                 }
@@ -155,7 +157,7 @@ final class StrictReaders extends ValueDeserializerModifier {
     /** Accepts most values without the cost of writing them. */
     private static boolean isPrintedAs(Object value, String text) {
         if (value instanceof Instant) {
-            return text.endsWith("Z"); // It can lose only an offset, and is slow to print.
+            return text.endsWith("Z"); // It is slow to print.
         }
         // Jackson prints some of these with other digits than the JDK.
         String printed = value instanceof Double number
@@ -251,6 +253,11 @@ final class StrictReaders extends ValueDeserializerModifier {
                 return super.deserialize(in, context);
             }
             String text = in.getString();
+            Object time = token == JsonToken.VALUE_STRING ? ForeignTimes.read(handledType(), text, context) : null;
+            if (time != null) {
+                Reading.noteAltered(context);
+                return time;
+            }
             Object value = super.deserialize(in, context);
             boolean isSame = value != null
                     && (isPrintedAs(value, text)

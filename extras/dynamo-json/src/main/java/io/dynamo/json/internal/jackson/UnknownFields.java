@@ -32,8 +32,9 @@ import tools.jackson.databind.node.ObjectNode;
  * release does not erase what a new one has added.
  *
  * <p>The members of objects correspond by name, and the elements of arrays by their known content. An edited element
- * has no counterpart, and is never guessed: it would pass its fields to another one. So that update is refused, as is
- * one that moves an object away from its fields.
+ * has no counterpart, and is never guessed: it would pass its fields to another one. Likewise, an edited object cannot
+ * be told from its replacement, unless a key identifies it. So these updates are refused, as is one that moves an object
+ * away from its fields.
  */
 public final class UnknownFields {
     /** Reports the fields that Jackson skips. */
@@ -81,6 +82,16 @@ public final class UnknownFields {
         }
     }
 
+    /** Where a value is stored. */
+    private enum Place {
+        /** It is the value of a key, so that a changed object is still the same one. */
+        KEY,
+        /** It is one indivisible value. */
+        WHOLE,
+        /** It is a list or set whose elements are written one by one. */
+        ELEMENTS
+    }
+
     private final String field;
     private final Set<String> names = new TreeSet<>();
     private final Set<String> constants;
@@ -96,6 +107,8 @@ public final class UnknownFields {
      * new.
      */
     private boolean refusesRotations;
+    /** Whether the last merge has given unknown content to an object that may have replaced its owner. */
+    private boolean isInherited;
 
     private UnknownFields(String field, Found found, Set<String> readOnly) {
         this.field = field;
@@ -133,11 +146,18 @@ public final class UnknownFields {
      * Returns {@code updated} with the unknown fields of {@code stored}; null if there are none.
      *
      * @param field names the value in an error
-     * @throws IllegalStateException if the update may have edited an element that has such a field
+     * @throws IllegalStateException if the update may have edited an element, or replaced an object, that has such a field
      */
     public static byte @Nullable [] keep(
             JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated) {
-        return keep(mapper, type, field, stored, updated, /* isWhole= */ true);
+        return keep(mapper, type, field, stored, updated, Place.WHOLE);
+    }
+
+    /** Like {@link #keep}, but the outermost object may change, unless its class is {@code @Whole}. */
+    static byte @Nullable [] keepInValueOfKey(
+            JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated) {
+        return keep(
+                mapper, type, field, stored, updated, Members.isWhole(type.getRawClass()) ? Place.WHOLE : Place.KEY);
     }
 
     /**
@@ -147,11 +167,11 @@ public final class UnknownFields {
      */
     public static void checkElements(JsonMapper mapper, JavaType element, String field, byte[] stored, byte[] updated) {
         JavaType list = mapper.getTypeFactory().constructCollectionType(List.class, element);
-        var unused = keep(mapper, list, field, stored, updated, /* isWhole= */ false);
+        var unused = keep(mapper, list, field, stored, updated, Place.ELEMENTS);
     }
 
     private static byte @Nullable [] keep(
-            JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated, boolean isWhole) {
+            JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated, Place place) {
         Found inStored = new Found();
         Object value = readStored(mapper, type, stored, inStored);
         if (inStored.isEmpty()) {
@@ -159,11 +179,12 @@ public final class UnknownFields {
         }
         JsonNode known = written(mapper, type, value);
         UnknownFields unknown = new UnknownFields(field, inStored, readOnlyFields(mapper, type, known));
-        unknown.refusesRotations = isWhole;
+        unknown.refusesRotations = place != Place.ELEMENTS;
         Found inUpdated = new Found();
         JsonNode wanted = written(mapper, type, read(mapper, type, updated, inUpdated));
         while (true) {
-            JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated));
+            unknown.isInherited = false;
+            JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated), place == Place.KEY);
             byte[] kept = mapper.writeValueAsBytes(merged);
             Found inKept = new Found();
             if (!wanted.equals(written(mapper, type, read(mapper, type, kept, inKept)))) {
@@ -172,6 +193,9 @@ public final class UnknownFields {
             inKept.fields.removeAll(inStored.fields);
             inKept.fields.removeAll(inUpdated.fields);
             if (inKept.fields.isEmpty()) {
+                if (unknown.isInherited) {
+                    throw unknown.refusal();
+                }
                 unknown.checkMoves(parse(mapper, stored), known, merged, wanted);
                 unknown.checkConstants(parse(mapper, stored), known, inStored, inKept);
                 return kept;
@@ -327,20 +351,25 @@ public final class UnknownFields {
                                         name -> hasStableParts(value.path(name), first.get(name), second.path(name))));
     }
 
-    /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */
-    private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated) {
+    /**
+     * Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks.
+     *
+     * @param isIdentified whether {@code updated} is the same object as {@code stored}, even if it has changed
+     */
+    private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated, boolean isIdentified) {
         if (updated.equals(known) && (isUnknownConstant(stored, known) || isSkipped(stored, known))) {
             return stored;
         } else if (updated instanceof ObjectNode object && stored.isObject() && known.isObject()) {
             boolean mayBeOtherClass = !Set.copyOf(known.propertyNames()).equals(Set.copyOf(object.propertyNames()))
                     || !known.path("@type").equals(object.path("@type"));
+            JsonNode successor = isIdentified || object.equals(known) ? null : object.deepCopy();
             stored.forEachEntry((name, member) -> {
                 if (known.has(name)
                         && isUnknown(name, member, known)
                         && known.get(name).equals(object.get(name))) {
                     object.set(name, member); // read-only: the class writes it, but has not read it
                 } else if (known.has(name) && object.has(name)) {
-                    object.set(name, merge(member, known.get(name), object.get(name)));
+                    object.set(name, merge(member, known.get(name), object.get(name), /* isIdentified= */ false));
                 } else if (!known.has(name) && mayBeKeys.contains(name)) {
                     throw refusal(); // a map key, which the class knows under another name
                 } else if (!known.has(name)
@@ -349,6 +378,7 @@ public final class UnknownFields {
                     object.putIfAbsent(name, member);
                 }
             });
+            isInherited |= successor != null && inherits(known, successor, object);
         } else if (updated instanceof ArrayNode array && stored.isArray() && hasUnknown(stored, known)) {
             if (stored.size() != known.size()) {
                 throw refusal();
@@ -356,6 +386,23 @@ public final class UnknownFields {
             mergeElements(stored, known, array);
         }
         return updated;
+    }
+
+    /**
+     * Returns whether the merge has added unknown content to a changed object. If only the objects and arrays in it have
+     * changed, as in a map, it is a mere container: then only its own unknown fields count.
+     */
+    private boolean inherits(JsonNode known, JsonNode successor, JsonNode merged) {
+        boolean isContainer = known.propertyStream().allMatch(member -> {
+            JsonNode next = successor.path(member.getKey());
+            boolean isScalar = !member.getValue().isContainer() && !next.isContainer();
+            return !isScalar
+                    || next.equals(member.getValue())
+                    || (member.getValue().isNull() && next.isMissingNode());
+        });
+        return isContainer
+                ? merged.propertyStream().anyMatch(member -> isUnknown(member.getKey(), member.getValue(), successor))
+                : hasUnknown(merged, successor);
     }
 
     private void mergeElements(JsonNode stored, JsonNode known, ArrayNode updated) {

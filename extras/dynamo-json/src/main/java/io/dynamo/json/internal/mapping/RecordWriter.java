@@ -58,6 +58,11 @@ final class RecordWriter<R extends Record> {
         Edit edit = settings.newEdit(key, stored, /* isPut= */ false);
         Observed<R> old = reader.observe(key, edit.root());
         Written<R> written = update(key, edit, old, change);
+        if (isWhole && old.hasUndeclared()) {
+            byte[] next = Jackson.MAPPER.writeValueAsBytes(json.toTree(written.record()));
+            var unused = UnknownFields.keep(
+                    Jackson.MAPPER, type, json.type().getSimpleName(), reader.renderAll(edit.root()), next);
+        }
         if (old.state().hasUnknownFields() || (old.hasUndeclared() && edit.hasRemovedParts)) {
             byte[] after = reader.renderAll(StoredNode.of(written.document(), ""));
             UnknownFields.checkMoves(
