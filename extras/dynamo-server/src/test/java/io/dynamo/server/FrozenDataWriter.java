@@ -96,7 +96,8 @@ final class FrozenDataWriter {
             // A claim outlasts its end by twice clock.skew-max.
             await().atMost(Duration.ofMinutes(2))
                     .pollInterval(Duration.ofSeconds(1))
-                    .until(() -> EXPIRED_CLAIMS.stream().allMatch(key -> stores.names.owner(key).isEmpty()));
+                    .until(() -> EXPIRED_CLAIMS.stream()
+                            .allMatch(key -> stores.names.owner(key).isEmpty()));
             Files.write(
                     folder.resolve(FrozenStores.CLAIMS),
                     CLAIMED.stream().map(stores::describeClaim).toList());
