@@ -6,8 +6,8 @@ package io.dynamo.core.versioning;
  *
  * @param beganMillis when the key's current life began: with the write that found no value, or that last shortened the
  *     expiry
- * @param isCutShort whether it began by shortening the expiry of a value, or with an expiring put with a context. Such a
- *     life ends no older one: that is a concurrent write, and extends it
+ * @param isCutShort whether it began by shortening the expiry of a value, or a put with a context has set its expiry.
+ *     Such a life does not end an older one, but is extended by it
  * @param rank orders the choices of an expiry. It is the time at which a write chose it. A write that has seen nothing
  *     and was given no expiry makes the weakest choice, whose rank is the negated time, so that the earliest of them wins
  * @param isInherited whether the write has kept the expiry that it found, rather than set one

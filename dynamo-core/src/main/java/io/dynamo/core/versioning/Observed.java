@@ -90,9 +90,8 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         long rank = !isKept && target != Target.NOTHING
                 ? Math.max(nowMillis, lifetime.rank() + 1)
                 : hasSeenNoChoice ? -nowMillis : lifetime.rank();
-        boolean isCutShort = isAlive
-                ? isShortened || lifetime.isCutShort()
-                : !isKept && target == Target.SEEN && endOf(expiry, nowMillis) != Long.MAX_VALUE;
+        boolean isCutShort = (isAlive && (isShortened || lifetime.isCutShort()))
+                || (!isKept && target == Target.SEEN && endOf(expiry, nowMillis) != Long.MAX_VALUE);
         return new Lifetime(beganMillis, isCutShort, rank, isKept, lifetime.previous());
     }
 
