@@ -75,6 +75,13 @@ final class VersionBugs {
                     .breaks("I1", "I6")
                     .inProfile("swarm")
                     .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
+            PlantedBug.named("an older sibling outlives the value that has overruled it")
+                    .in("SiblingExpiry", "hasMissed(chosen, lifetime) || ", "")
+                    .in("SiblingExpiry", "return writtenMillis(sibling) < endMillis;", "return false;")
+                    .breaks("ONLY_ABSENT")
+                    .inProfile("swarm")
+                    .failsTest(
+                            "ExpiredValueStaysGoneTest", "briefValue_putOnFallbacks_endsWithTheValueThatItHasMissed"),
             PlantedBug.named("a later life of a key extends an expired value")
                     .in("SiblingExpiry", "return sinceMillis < endMillis;", "return true;")
                     .breaks("I5")

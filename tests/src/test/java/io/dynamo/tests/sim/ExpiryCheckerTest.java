@@ -81,6 +81,20 @@ class ExpiryCheckerTest {
     }
 
     @Test
+    void siblingThatExpiresAlone_isFound() {
+        Version lasting = written(KEY, 0, 1, 0);
+        Version brief = written(KEY, 1, 2, LIFE);
+        VersionSet both = VersionSet.of(seen, List.of(lasting, brief));
+        VersionSet rest = VersionSet.of(seen, List.of(lasting, brief.asTombstone()));
+
+        assertThat(OnlyAbsentChecker.judge(KEY, both, millis -> brief.isExpiredAt(millis) ? rest : both))
+                .hasValueSatisfying(violation -> assertThat(violation).startsWith("ONLY_ABSENT " + KEY));
+        assertThat(OnlyAbsentChecker.judge(KEY, both, millis -> brief.isExpiredAt(millis) ? VersionSet.EMPTY : both))
+                .isEmpty();
+        assertThat(OnlyAbsentChecker.judge(KEY, both, _ -> both)).isEmpty();
+    }
+
+    @Test
     void expiredValueThatReturnsWithALaterWrite_isFound() {
         written(KEY, 0, 1, LIFE);
         cluster.run(Duration.ofSeconds(2));
