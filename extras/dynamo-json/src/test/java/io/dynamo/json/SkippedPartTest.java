@@ -152,7 +152,7 @@ class SkippedPartTest {
     }
 
     @Test
-    void wholeValueOfARecord_keepsAnObjectThatIsReadAsNull() {
+    void wholeValueWithAnObjectThatIsReadAsNull_refusesItsChange() {
         record Card(String kind, int id) {}
         record NewBill(String note, Card payment) {}
         record NewAccount(@Whole NewBill bill) {}
@@ -162,8 +162,8 @@ class SkippedPartTest {
         Card card = new Card("card", 1);
         Document stored = writers.put(Document.EMPTY, none, new NewAccount(new NewBill("a", card)));
 
-        stored = writers.update(stored, new Account(null), old -> new Account(new Bill("b", old.bill.payment)));
-
-        assertThat(writers.read(stored, none)).isEqualTo(new NewAccount(new NewBill("b", card)));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> writers.update(stored, new Account(null), _ -> new Account(new Bill("b", null))))
+                .withMessageContaining("reads as null");
     }
 }
