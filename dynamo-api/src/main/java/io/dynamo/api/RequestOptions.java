@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param restored whether the write restores a backup, so that higher limits apply
  * @param trace whether to record the messages of the request
  * @param coalescedCalls the number of other calls that a write stands for, which {@code dynamo top} counts
+ * @param ticket set if the request belongs to an update that takes turns with others
  * @hidden
  */
 public record RequestOptions(
@@ -47,7 +48,8 @@ public record RequestOptions(
         @Nullable Duration timeoutAtMost,
         boolean restored,
         boolean trace,
-        int coalescedCalls) {
+        int coalescedCalls,
+        @Nullable Ticket ticket) {
 
     /** No options. */
     public static final RequestOptions NONE = new Builder(/* verb= */ null).build();
@@ -192,7 +194,8 @@ public record RequestOptions(
                 null,
                 restored,
                 trace,
-                coalescedCalls);
+                coalescedCalls,
+                ticket);
     }
 
     /** {@return a copy for a write that also stands for this many other calls} */
@@ -215,7 +218,30 @@ public record RequestOptions(
                         timeoutAtMost,
                         restored,
                         trace,
-                        calls);
+                        calls,
+                        ticket);
+    }
+
+    /** {@return a copy for a request of an update that takes turns with others} */
+    public RequestOptions withTicket(Ticket given) {
+        return new RequestOptions(
+                r,
+                pr,
+                primary,
+                askAll,
+                session,
+                after,
+                w,
+                pw,
+                durable,
+                expiry,
+                id,
+                timeout,
+                timeoutAtMost,
+                restored,
+                trace,
+                coalescedCalls,
+                given);
     }
 
     /** {@return the same options with no expiry set} */
@@ -236,7 +262,8 @@ public record RequestOptions(
                 timeoutAtMost,
                 restored,
                 trace,
-                coalescedCalls);
+                coalescedCalls,
+                ticket);
     }
 
     /** {@return one option that combines the given ones with {@link PrimaryNeed#ALWAYS}} */
@@ -270,6 +297,27 @@ public record RequestOptions(
     public record Id(WriteId id, boolean isRetry) {}
 
     /**
+     * Asks for a turn at the key's sequencer, the primary replica that orders its updates (ADR 0078).
+     *
+     * @param caller identifies the queue of updates that the write comes from
+     * @param waitedNanos how long ago the update began; the oldest one gets the next turn
+     * @param holdNanos how long the sequencer keeps the turn for the caller after it has refused the write
+     */
+    public record Ticket(long caller, long waitedNanos, long holdNanos) {
+
+        /** The ticket of a read, which only asks the sequencer among others, and of a batch, which never waits. */
+        public static final Ticket WITHOUT_WAIT = new Ticket(0, 0, 0);
+
+        /** Checks that no duration is negative. */
+        public Ticket {
+            if (waitedNanos < 0 || holdNanos < 0) {
+                throw new IllegalArgumentException("a ticket with waited_nanos = " + waitedNanos + " and hold_nanos = "
+                        + holdNanos + "; allowed: 0 or more");
+            }
+        }
+    }
+
+    /**
      * Collects the options of one operation, on one thread. Each method throws {@link IllegalArgumentException} if its
      * argument is out of range, or if the option does not apply to the operation.
      */
@@ -295,6 +343,7 @@ public record RequestOptions(
         private @Nullable Duration timeoutAtMost;
         private boolean restored;
         private boolean trace;
+        private @Nullable Ticket ticket;
 
         /** Creates a builder for an operation. If the verb is null, all options apply. */
         public Builder(@Nullable Verb verb) {
@@ -354,6 +403,12 @@ public record RequestOptions(
         public Builder trace() {
             trace = true;
             return checkApplies("trace");
+        }
+
+        /** Sets the ticket of a client's request. */
+        public Builder ticket(Ticket given) {
+            ticket = given;
+            return this;
         }
 
         /** Implements {@link Option#session}. */
@@ -445,7 +500,8 @@ public record RequestOptions(
                     timeoutAtMost,
                     restored,
                     trace,
-                    /* coalescedCalls= */ 0);
+                    /* coalescedCalls= */ 0,
+                    ticket);
         }
 
         private Builder checkApplies(String option) {

@@ -8,6 +8,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.client.mapping.ErrorMapper;
 import io.dynamo.client.proto.Failure;
 import io.dynamo.client.proto.Failure.Kind;
+import io.dynamo.client.proto.WriteResponse;
 import io.dynamo.internal.Library;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.spi.Address;
@@ -260,6 +261,15 @@ final class FailoverCall<Q, A> {
         cancelOtherAttempts(attempt);
     }
 
+    /** Ends the call with the refusal of an update's write, if no other attempt may still apply that write. */
+    private boolean acceptsRefusal() {
+        synchronized (this) {
+            boolean isOnlyAttempt = !mayHaveArrived && openAttempts.size() == 1;
+            isRefused |= isOnlyAttempt;
+            return isOnlyAttempt;
+        }
+    }
+
     /**
      * Cancels the other attempts. If one were sent later, it could apply the write again after another client has
      * overwritten the value.
@@ -392,7 +402,13 @@ final class FailoverCall<Q, A> {
 
         @Override
         public void onNext(A answer) {
-            onSuccess(this, answer);
+            if (answer instanceof WriteResponse write && write.hasRefusal() && !acceptsRefusal()) {
+                onError(Status.ABORTED
+                        .withDescription("another update of the key came first")
+                        .asException());
+            } else {
+                onSuccess(this, answer);
+            }
         }
 
         @Override

@@ -49,6 +49,18 @@ final class Router {
         return followsRing ? preferenceRoute(store, key, takesTurns) : new Route(anyNodes(), 0);
     }
 
+    /**
+     * Returns the route of an update, which normally begins at the key's sequencer. Any other node forwards the write to
+     * it, and gives up on a paused sequencer sooner than a client can.
+     */
+    Route routeOfUpdate(String store, String key) {
+        Route route = route(store, key, /* takesTurns= */ false);
+        if (route.choices() > 1) {
+            channels.slowNodes.demoteFirstIfSlow(route.nodes().subList(0, route.choices()), System.nanoTime());
+        }
+        return route;
+    }
+
     /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. Not thread-safe. */
     Function<String, Route> batchRoutes(String store, boolean takesTurns) {
         ClientRing known = ring.currentRing();

@@ -10,12 +10,14 @@ import com.google.protobuf.ByteString;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.RequestOptions.Ticket;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.codec.proto.Wire;
 import io.dynamo.core.codec.proto.Wire.Envelope.MessageCase;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.Lifetime;
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
@@ -31,6 +33,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
+import io.dynamo.core.wire.Sequencing;
 import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.time.Duration;
@@ -168,7 +171,8 @@ final class ReplicaCodec {
                             .setAcknowledged(put.acknowledged())
                             .addAllAnswers(map(put.answers(), ReplicaCodec::encode))
                             .setDot(dot(put.dot()))
-                            .setTimestamp(put.timestamp())),
+                            .setTimestamp(put.timestamp())
+                            .setCurrent(optionalSet(put.current()))),
                     Wire.Envelope::getCoordinatePutResponse,
                     in -> new CoordinatePutResponse(
                             byNumber(FAILURES, in.getFailure(), CoordinatePutResponse.Failure.STORAGE),
@@ -178,7 +182,8 @@ final class ReplicaCodec {
                             in.getAcknowledged(),
                             map(in.getAnswersList(), ReplicaCodec::decode),
                             dot(in.getDot()),
-                            in.getTimestamp())),
+                            in.getTimestamp(),
+                            optionalSet(in.getCurrent()))),
             Row.of(
                     MessageCase.SCAN,
                     ScanRequest.class,
@@ -272,7 +277,15 @@ final class ReplicaCodec {
                 .setExpiresAfterMillis(write.expiry().afterMillis())
                 .setExpiresAtMillis(write.expiry().atMillis())
                 .setLifetime(wrap(write.lifetime().encoded()))
-                .setPrecedence(write.precedence());
+                .setPrecedence(write.precedence())
+                .setWithdrawn(put.sequencing().isWithdrawn())
+                .setUnresponsive(put.sequencing().unresponsive());
+        put.sequencing()
+                .ticket()
+                .ifPresent(ticket -> out.setTicket(Wire.Ticket.newBuilder()
+                        .setCaller(ticket.caller())
+                        .setWaitedNanos(ticket.waitedNanos())
+                        .setHoldNanos(ticket.holdNanos())));
         // A delete has no value, so that field carries the emptied CRDT that its tombstone keeps, if there is one.
         byte[] value = write.value() == null ? write.tombstoneMetadata() : write.value();
         return (value == null ? out : out.setValue(wrap(value))).setTombstone(write.value() == null);
@@ -296,7 +309,15 @@ final class ReplicaCodec {
                 in.getStore(),
                 in.getKey().toByteArray(),
                 write,
-                new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable(), in.getAwaitsAll()));
+                new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable(), in.getAwaitsAll()),
+                new Sequencing(
+                        in.hasTicket() ? Optional.of(decode(in.getTicket())) : Optional.empty(),
+                        in.getWithdrawn(),
+                        in.getUnresponsive()));
+    }
+
+    private static Ticket decode(Wire.Ticket in) {
+        return new Ticket(in.getCaller(), in.getWaitedNanos(), in.getHoldNanos());
     }
 
     private static Wire.Answer encode(ReplicaAnswer answer) {
@@ -319,14 +340,20 @@ final class ReplicaCodec {
     private static Wire.KeyEntry encode(ScanResponse.Entry entry) {
         return Wire.KeyEntry.newBuilder()
                 .setKey(wrap(entry.key()))
-                .setSet(entry.set().map(set -> wrap(set)).orElse(ByteString.EMPTY))
+                .setSet(optionalSet(entry.set()))
                 .build();
     }
 
     private static ScanResponse.Entry decode(Wire.KeyEntry in) {
-        return new ScanResponse.Entry(
-                in.getKey().toByteArray(),
-                in.getSet().isEmpty() ? Optional.empty() : Optional.of(decodeSet(in.getSet())));
+        return new ScanResponse.Entry(in.getKey().toByteArray(), optionalSet(in.getSet()));
+    }
+
+    private static ByteString optionalSet(Optional<VersionSet> set) {
+        return set.map(present -> wrap(present)).orElse(ByteString.EMPTY);
+    }
+
+    private static Optional<VersionSet> optionalSet(ByteString in) {
+        return in.isEmpty() ? Optional.empty() : Optional.of(decodeSet(in));
     }
 
     private static List<String> checkHintTargets(List<String> hintFor) {

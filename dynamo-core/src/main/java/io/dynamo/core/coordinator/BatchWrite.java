@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class BatchWrite extends BatchPart<Fate> {
     private final RecordPolicy policy;
+    private final boolean takesTurns;
     private volatile int uncommitted; // changed only on the lane
 
     BatchWrite(
@@ -33,6 +34,7 @@ final class BatchWrite extends BatchPart<Fate> {
             CompletableFuture<List<Fate>> result) {
         super(coordinator, store, terms(store, plan), plan.timeoutNanos(), share, result);
         this.policy = terms.isSynced() ? store.policy().synced() : store.policy();
+        this.takesTurns = plan.takesTurn();
     }
 
     private static Terms terms(StorePolicy store, WritePlan plan) {
@@ -60,6 +62,9 @@ final class BatchWrite extends BatchPart<Fate> {
                 return Fate.UNKNOWN; // A retry of this write has arrived before the batch.
             }
             VersionSet stored = load(key);
+            if (takesTurns && !coordinator.sequencer().acceptsAtOnce(key, stored, command)) {
+                return Fate.NOT_APPLIED; // A single update waits for its turn.
+            }
             long keptBytes = stored.encodedBytes() - stored.valueBytesSeenBy(command.seen());
             if (!hasRoomFor(keptBytes + Objects.requireNonNull(command.value()).length)) {
                 return Fate.NOT_APPLIED;

@@ -15,10 +15,12 @@ import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
+import io.dynamo.core.wire.Sequencing;
 import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.time.Duration;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The candidates are tried in order. One that does not answer is sent the write once more, and then the next one is
  * tried. When it is this node's turn, it coordinates the write itself, as a fallback (§4.6).
+ *
+ * <p>The write of an update goes to the key's {@link Sequencer} first. A {@link SequencerWait} decides when to move on,
+ * and the other candidates get an ordinary write.
  *
  * <p>After an unanswered send, the write may have been {@linkplain Replica#mint minted} without this node knowing.
  * Later candidates must therefore look for that version before they mint, and any failure has the outcome UNKNOWN.
@@ -68,6 +73,9 @@ final class ForwardRequest extends CoordinatedRequest {
     private boolean mayBeMintedElsewhere;
     // Reports the success of an earlier coordinator, should the attempt of this node fail.
     private @Nullable Runnable lateSuccess;
+    // Null unless the current candidate is the sequencer of an update.
+    private @Nullable SequencerWait sequencerWait;
+    private Sequencing sequencing;
 
     ForwardRequest(
             Coordinator coordinator,
@@ -85,6 +93,7 @@ final class ForwardRequest extends CoordinatedRequest {
         this.coordinators = coordinators;
         this.mayBeMintedElsewhere = command.attempt() == Attempt.RETRY_ELSEWHERE;
         this.minWaitNanos = timing.forwardNanos();
+        this.sequencing = plan.sequencing();
         if (recorder != null) {
             PreferenceList list = PreferenceList.of(coordinator.routing(), store.name(), key.partition());
             recorder.begin(list.peers(), list.n(), plan.w());
@@ -99,6 +108,7 @@ final class ForwardRequest extends CoordinatedRequest {
     /** Tries the next coordinator, or fails if none is left. {@code why} is the reason for leaving the current one. */
     private void tryNextCoordinator(String why) {
         if (candidateIndex >= 0) {
+            leaveSequencer(why.isEmpty());
             tried.add(new ReplicaAnswer(
                     coordinators[candidateIndex].id(),
                     why.isEmpty() ? Status.NO_ANSWER : Status.FAILED,
@@ -113,9 +123,13 @@ final class ForwardRequest extends CoordinatedRequest {
                 coordinateHere();
                 return;
             }
+            if (candidateIndex == 0 && plan.takesTurn()) {
+                sequencerWait = new SequencerWait(coordinators[0], startNanos, plan.timeoutNanos(), waitNanos());
+            }
             if (send()) {
                 return;
             }
+            leaveSequencer(/* isUnresponsive= */ true);
             tried.add(new ReplicaAnswer(
                     coordinators[candidateIndex].id(),
                     Status.UNREACHABLE,
@@ -123,6 +137,14 @@ final class ForwardRequest extends CoordinatedRequest {
                     coordinators[candidateIndex].problem()));
         }
         fail(noCoordinatorFailure());
+    }
+
+    private void leaveSequencer(boolean isUnresponsive) {
+        if (sequencerWait != null) {
+            sequencerWait = null;
+            sequencing = isUnresponsive ? Sequencing.after(coordinators[0].id()) : Sequencing.NONE;
+            coordinator.stats().recordMissedTurn();
+        }
     }
 
     private DynamoException noCoordinatorFailure() {
@@ -143,7 +165,7 @@ final class ForwardRequest extends CoordinatedRequest {
     private void coordinateHere() {
         WriteCommand mine = mayBeMintedElsewhere ? command.withAttempt(Attempt.RETRY_ELSEWHERE) : command;
         long leftNanos = Math.max(1, deadlineNanos - coordinator.runtime().nanoTime());
-        WritePlan rest = plan.withTimeout(leftNanos);
+        WritePlan rest = plan.withTimeout(leftNanos).with(sequencing);
         wakeNanos = Long.MAX_VALUE; // The local request has its own timer.
         CompletableFuture<CoordinatedWrite> here = new CompletableFuture<>();
         var unused = here.whenComplete((done, failure) -> {
@@ -184,10 +206,14 @@ final class ForwardRequest extends CoordinatedRequest {
                         store.name(),
                         key.key(),
                         command.withAttempt(attempt()),
-                        new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable(), plan.awaitsAll())));
+                        new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable(), plan.awaitsAll()),
+                        sequencing));
         if (sent) {
             sendsToCurrent++;
-            wakeIn(isLast() ? withBackoff(waitNanos()) : waitNanos());
+            wakeIn(
+                    sequencerWait != null
+                            ? sequencerWait.onSent(requests.nanoTime())
+                            : isLast() ? withBackoff(waitNanos()) : waitNanos());
         } else if (wasConnected) {
             // The connection may have broken after it delivered the message, although the transport reports a failure.
             mayBeMinted = true;
@@ -266,6 +292,7 @@ final class ForwardRequest extends CoordinatedRequest {
         }
         switch (answer.failure()) {
             case NONE -> succeed(from, answer);
+            case TURN -> onTurnRefused(answer);
             case NOT_COORDINATOR -> tryNextCoordinator(answer.reason());
             case NO_ROOM -> {
                 noRoomReason = from.id() + ": " + answer.reason();
@@ -294,6 +321,17 @@ final class ForwardRequest extends CoordinatedRequest {
                     tryNextCoordinator(answer.reason());
                 }
             }
+        }
+    }
+
+    /**
+     * Reports that another update came first. The sequencer gives all copies of a request the same answer, so even a
+     * resent write is not applied. If it has restarted, the write has been sent as a retry, whose answer counts instead.
+     */
+    private void onTurnRefused(CoordinatePutResponse answer) {
+        if (!mayBeMintedElsewhere) {
+            finish();
+            result.completeExceptionally(new TurnRefusedException(answer.current()));
         }
     }
 
@@ -377,6 +415,9 @@ final class ForwardRequest extends CoordinatedRequest {
         if (hasStateMismatch && nowNanos < deadlineNanos) {
             hasStateMismatch = false;
             sendsToCurrent--;
+            if (sequencerWait != null && SequencerSelection.of(coordinator, key) != coordinators[0]) {
+                sequencing = Sequencing.WITHDRAWN;
+            }
             if (elapsedNanos() - askedNanos >= 2 * waitNanos() && !isLast()) {
                 // The mismatch persists: a node whose storage has failed never adopts a new ring. Move on, but assume
                 // that the node may still receive and mint a delayed copy of the write.
@@ -385,6 +426,10 @@ final class ForwardRequest extends CoordinatedRequest {
             } else if (!send()) {
                 tryNextCoordinator(NO_ANSWER);
             }
+            return;
+        }
+        if (sequencerWait != null && nowNanos < deadlineNanos && !isLast()) {
+            awaitSequencer(sequencerWait, nowNanos);
             return;
         }
         // No answer came. Give up at the deadline, move on after twice the minimum wait, and otherwise send again.
@@ -396,6 +441,22 @@ final class ForwardRequest extends CoordinatedRequest {
                     coordinators[candidateIndex].id(), Status.NO_ANSWER, Duration.ofNanos(elapsedNanos()), ""));
             fail(unconfirmedFailure(/* when= */ "", Outcome.UNKNOWN));
         } else if ((sendsToCurrent * waitNanos() >= 2 * minWaitNanos && !isLast()) || !send()) {
+            tryNextCoordinator(NO_ANSWER);
+        }
+    }
+
+    private void awaitSequencer(SequencerWait wait, long nowNanos) {
+        SequencerWait.Action action = wait.onWake(nowNanos);
+        if (action == SequencerWait.Action.PROBE) {
+            coordinators[0].recordRequest(nowNanos);
+            send(coordinators[0], new ProbeRequest(key.partition()));
+        }
+        if (action == SequencerWait.Action.PROBE || action == SequencerWait.Action.WAIT) {
+            wakeIn(wait.delayNanos(nowNanos));
+            return;
+        }
+        mayBeMinted = true;
+        if (action == SequencerWait.Action.GIVE_UP || !send()) {
             tryNextCoordinator(NO_ANSWER);
         }
     }

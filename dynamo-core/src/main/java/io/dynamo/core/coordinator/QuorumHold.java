@@ -41,6 +41,7 @@ final class QuorumHold {
     // 0 until the request first has to wait for a missing primary.
     private long missingPrimaryEndNanos;
     private long extraReplicaEndNanos;
+    private String unresponsive = "";
     private List<Peer> holders = List.of();
     // 0 until a write first has to wait because of a new outage.
     private long noticeEndNanos;
@@ -54,6 +55,11 @@ final class QuorumHold {
     /** Makes a request wait until the given time for all healthy replicas that it asks. */
     void awaitExtraReplicas(long endNanos) {
         extraReplicaEndNanos = endNanos;
+    }
+
+    /** Excepts a node from that wait, because the caller has already waited for it. */
+    void skipExtraReplica(String id) {
+        unresponsive = id;
     }
 
     /** Makes a read wait for the given nodes, because some of them may hold writes that the others lack. */
@@ -92,7 +98,10 @@ final class QuorumHold {
         if (awaitsHolders() && elapsedNanos < holderEndNanos(elapsedNanos)) {
             return Reason.HOLDER;
         }
-        return elapsedNanos < extraReplicaEndNanos && quorum.awaitsHealthyReplica()
+        return elapsedNanos < extraReplicaEndNanos
+                        && quorum.anyCall(call -> call.isOpen()
+                                && call.peer.isUp()
+                                && !call.peer.id().equals(unresponsive))
                 ? Reason.EXTRA_REPLICA
                 : Reason.NONE;
     }

@@ -9,6 +9,7 @@ package io.dynamo.core.coordinator;
  * @param session the writes that the result must include
  * @param isForClient whether the caller is a remote client, which can try another node
  * @param isPrDefault whether {@code pr} is 1 only by default, so that the caller may lower it
+ * @param isForUpdate whether the read asks the key's {@link Sequencer} first
  */
 public record ReadPlan(
         int r,
@@ -18,7 +19,8 @@ public record ReadPlan(
         boolean trace,
         SessionGuarantee session,
         boolean isForClient,
-        boolean isPrDefault) {
+        boolean isPrDefault,
+        boolean isForUpdate) {
 
     /** Creates the plan of this node's own read without a session. */
     public ReadPlan(int r, int pr, boolean askAll, long timeoutNanos, boolean trace) {
@@ -30,10 +32,11 @@ public record ReadPlan(
                 trace,
                 SessionGuarantee.NONE,
                 /* isForClient= */ false,
-                /* isPrDefault= */ false);
+                /* isPrDefault= */ false,
+                /* isForUpdate= */ false);
     }
 
     ReadPlan withTimeout(long leftNanos) {
-        return new ReadPlan(r, pr, askAll, leftNanos, trace, session, isForClient, isPrDefault);
+        return new ReadPlan(r, pr, askAll, leftNanos, trace, session, isForClient, isPrDefault, isForUpdate);
     }
 }

@@ -8,6 +8,7 @@ import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
@@ -20,6 +21,7 @@ import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.SessionGuarantee;
+import io.dynamo.core.coordinator.TurnRefusedException;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.StoreDefinitions;
 import io.dynamo.core.metrics.KeyObservers;
@@ -51,6 +53,7 @@ import io.dynamo.spi.internal.ByteStore.Sibling;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
 import io.dynamo.spi.internal.KeyGroups;
+import io.dynamo.spi.internal.TurnRefusal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -339,19 +342,42 @@ final class NodeByteStore implements ByteStore {
 
     private CompletableFuture<WriteResult> send(String key, Write write, RequestOptions options, long leftNanos) {
         byte[] keyBytes = encodeKey(key, write);
-        observers.onWrite(store, key, write, options);
+        if (options.ticket() == null) {
+            observers.onWrite(store, key, write, options);
+        }
         WritePlan plan = resolver.write(options, leftNanos, write.isRemoval());
         checkWrite(key, write);
         long generation = services.stores().generation(store);
         WriteCommand command = command(generation, keyBytes, write, options);
         services.stores().ensureDefined(store, expectedMode);
         CompletableFuture<CoordinatedWrite> sent = node.requests().put(store, generation, keyBytes, command, plan);
-        return convertResult(sent, done -> writeResult(generation, keyBytes, command, done), () -> {
+        CompletableFuture<CoordinatedWrite> answered = options.ticket() == null
+                ? sent
+                : sent.handle((done, failure) -> {
+                    if (failure instanceof TurnRefusedException refused) {
+                        throw refusal(generation, keyBytes, refused);
+                    }
+                    // Only the last write of an update stands for a call.
+                    observers.onWrite(store, key, write, options);
+                    if (failure != null) {
+                        throw Failures.unchecked(failure);
+                    }
+                    return done;
+                });
+        return convertResult(answered, done -> writeResult(generation, keyBytes, command, done), () -> {
             // A generated write id is normally not stored. But a caller that gives up learns it, and may retry with it.
             if (command.attempt() == Attempt.ANONYMOUS) {
                 node.requests().rememberWriteId(store, keyBytes, command.id(), sent);
             }
         });
+    }
+
+    /** The versions may be on the sequencer alone, so they do not count as converged. */
+    private TurnRefusal refusal(long generation, byte[] key, TurnRefusedException refused) {
+        return new TurnRefusal(refused.current()
+                .map(set -> new CoordinatedRead(
+                        set, List.of(), /* isConverged= */ false, Trace.EMPTY, /* sessionExpired= */ false))
+                .map(read -> siblings(generation, key, read)));
     }
 
     private WriteCommand command(long generation, byte[] keyBytes, Write write, RequestOptions options) {

@@ -12,6 +12,7 @@ import io.dynamo.core.coordinator.SessionGuarantee;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.core.wire.Sequencing;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,8 @@ final class RequestOptionResolver {
                 options.trace(),
                 session,
                 isForClient,
-                isPrDefault);
+                isPrDefault,
+                options.ticket() != null);
     }
 
     WritePlan write(RequestOptions options, long timeoutNanos) {
@@ -93,7 +95,8 @@ final class RequestOptionResolver {
         }
         int acks = including(w, pw, now.n(), members);
         boolean awaitsAll = isRemoval && Math.min(now.r(), next.r()) + acks <= n;
-        return new WritePlan(acks, pw, durable, awaitsAll, timeoutNanos, options.trace(), isForClient);
+        Sequencing sequencing = options.ticket() == null ? Sequencing.NONE : Sequencing.inTurn(options.ticket());
+        return new WritePlan(acks, pw, durable, awaitsAll, timeoutNanos, options.trace(), isForClient, sequencing);
     }
 
     /** Returns PR or PW. A majority is left to the coordinator, because N may change before the request ends. */

@@ -30,6 +30,8 @@ public final class NodeStats {
     private final LongAdder purged = new LongAdder();
     private final LongAdder pruned = new LongAdder();
     private final LongAdder truncations = new LongAdder();
+    private final LongAdder reruns = new LongAdder();
+    private final LongAdder missedTurns = new LongAdder();
     private final LongAdder hintsDelivered = new LongAdder();
     private final LongAdder exchanges = new LongAdder();
     private final LongAdder exchangesGivenUp = new LongAdder();
@@ -189,6 +191,16 @@ public final class NodeStats {
         truncations.increment();
     }
 
+    /** Counts the write of an update that this node has refused, so that its function runs again. */
+    public void recordRerun() {
+        reruns.increment();
+    }
+
+    /** Counts the write of an update that goes on without its turn, because of a fault. */
+    public void recordMissedTurn() {
+        missedTurns.increment();
+    }
+
     /** Returns a snapshot of all counters; its fields may be from slightly different moments. */
     public Stats stats() {
         return new Stats(
@@ -203,6 +215,8 @@ public final class NodeStats {
                 purged.sum(),
                 pruned.sum(),
                 truncations.sum(),
+                reruns.sum(),
+                missedTurns.sum(),
                 hintsDelivered.sum(),
                 new Exchanges(
                         exchanges.sum(),
@@ -227,6 +241,8 @@ public final class NodeStats {
      * @param purged tombstones that were removed permanently
      * @param pruned records whose version vector was pruned of entries from earlier runs of nodes
      * @param truncations writes that truncated their version vector
+     * @param reruns writes of updates that were refused, so that their functions ran again
+     * @param missedTurns writes of updates that went on without their turn
      * @param handedOver records delivered to their replicas by hinted handoff
      * @param exchanges anti-entropy exchanges that this node started
      * @param suspicions times a member was suspected because it did not answer
@@ -244,6 +260,8 @@ public final class NodeStats {
             long purged,
             long pruned,
             long truncations,
+            long reruns,
+            long missedTurns,
             long handedOver,
             Exchanges exchanges,
             long suspicions,

@@ -13,6 +13,7 @@ import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.GroupLongPolls;
 import io.dynamo.core.coordinator.KeyLongPolls;
+import io.dynamo.core.coordinator.TurnRefusedException;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
@@ -356,6 +357,10 @@ final class ReplicaRequestHandler {
         WriteCommand write = request.write();
         WriteCommand command =
                 !write.isRetry() && maybeApplied.containsKey(caller.id()) ? write.withAttempt(Attempt.RETRY) : write;
+        if (request.sequencing().isWithdrawn() && !command.isRetry() && !mayHaveMinted(key, command)) {
+            recordAndReply(caller, CoordinatePutResponse.turnRefused(Optional.empty()));
+            return;
+        }
         WritePlan plan = new WritePlan(
                 request.quorum().w(),
                 request.quorum().pw(),
@@ -363,7 +368,8 @@ final class ReplicaRequestHandler {
                 request.quorum().awaitsAll(),
                 TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
                 /* trace= */ false,
-                /* isForClient= */ false);
+                /* isForClient= */ false,
+                request.sequencing());
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         if (!coordinator.putForwarded(services.policy(request.store()), key, command, plan, result)) {
             recordAndReply(
@@ -375,13 +381,28 @@ final class ReplicaRequestHandler {
                 (done, failure) -> recordAndReply(caller, failure == null ? succeeded(done) : failed(failure)));
     }
 
+    private boolean mayHaveMinted(StoredKey key, WriteCommand command) {
+        try {
+            return replica.findEarlierAttempt(key, command.id()) != null;
+        } catch (StorageException | WriteIdException e) {
+            // Coordinating the write reports the failure.
+            return true;
+        }
+    }
+
     private void recordAndReply(Caller caller, CoordinatePutResponse response) {
         if (response.failure() == Failure.NONE || response.outcome() == Outcome.UNKNOWN) {
             // A second copy may run as a retry: its write id prevents a second version.
             pendingOrRefused.remove(caller.id());
             maybeApplied.put(caller.id(), true);
         } else {
-            pendingOrRefused.put(caller.id(), Optional.of(response));
+            // The table keeps no values. A caller whose first answer was lost asks for them again.
+            pendingOrRefused.put(
+                    caller.id(),
+                    Optional.of(
+                            response.current().isEmpty()
+                                    ? response
+                                    : CoordinatePutResponse.turnRefused(Optional.empty())));
         }
         caller.reply(response);
     }
@@ -393,6 +414,9 @@ final class ReplicaRequestHandler {
     }
 
     private static CoordinatePutResponse failed(Throwable failure) {
+        if (failure instanceof TurnRefusedException refused) {
+            return CoordinatePutResponse.turnRefused(refused.current());
+        }
         if (failure instanceof QuorumException quorum) {
             return new CoordinatePutResponse(
                     Failure.QUORUM,

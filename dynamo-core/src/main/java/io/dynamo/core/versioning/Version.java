@@ -75,7 +75,9 @@ public record Version(
     /** Returns the tombstone that readers see after the expiry. That of a document keeps an {@link ExpiredDocument}. */
     Version expired() {
         Slice metadata = content != null && StoredDocuments.isDocument(content)
-                ? ExpiredDocument.encode(content.bytes(), writeId).map(Slice::of).orElse(null)
+                ? ExpiredDocument.encode(content.bytes(), writeId)
+                        .map(Slice::of)
+                        .orElse(null)
                 : null;
         return new Version(dot, timestamp, expiresAtMillis, writeId, null, metadata, lifetime, precedence);
     }

@@ -153,7 +153,7 @@ public final class ReplicaProtocol {
 
     /** Forwards a write to a node of the preference list, which coordinates it (Dynamo §4.5). */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Acks quorum)
+    public record CoordinatePutRequest(String store, byte[] key, WriteCommand write, Acks quorum, Sequencing sequencing)
             implements Message.KeyRequest {
 
         /**
@@ -180,6 +180,7 @@ public final class ReplicaProtocol {
      * @param reason a description of the failure
      * @param outcome whether a failed write may still have been applied
      * @param dot the id of the version that the write created; empty if there is none
+     * @param current the versions of the key, if an update is refused and its caller has the turn
      */
     public record CoordinatePutResponse(
             Failure failure,
@@ -189,8 +190,28 @@ public final class ReplicaProtocol {
             int acknowledged,
             List<ReplicaAnswer> answers,
             Optional<Dot> dot,
-            long timestamp)
+            long timestamp,
+            Optional<VersionSet> current)
             implements Message.Response {
+
+        /** Creates a response without versions. */
+        public CoordinatePutResponse(
+                Failure failure,
+                String reason,
+                Outcome outcome,
+                int required,
+                int acknowledged,
+                List<ReplicaAnswer> answers,
+                Optional<Dot> dot,
+                long timestamp) {
+            this(failure, reason, outcome, required, acknowledged, answers, dot, timestamp, Optional.empty());
+        }
+
+        /** Returns the refusal of an update's write. With {@code current} versions, it gives the caller the turn. */
+        public static CoordinatePutResponse turnRefused(Optional<VersionSet> current) {
+            return new CoordinatePutResponse(
+                    Failure.TURN, "", Outcome.NOT_APPLIED, 0, 0, List.of(), Optional.empty(), 0, current);
+        }
 
         /** The kinds of failure. Their order is part of the protocol: append, never reorder. */
         public enum Failure {
@@ -209,7 +230,9 @@ public final class ReplicaProtocol {
             /** The write id is too old, or was used for another key. */
             WRITE_ID,
             /** The receiver's hint storage or write queue is full; nothing was applied. */
-            NO_ROOM
+            NO_ROOM,
+            /** Another update of the key came first; nothing was applied. */
+            TURN
         }
     }
 

@@ -4,6 +4,7 @@ import io.dynamo.api.Expiry;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Ticket;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.Trace;
 import io.dynamo.api.UnavailableException;
@@ -191,7 +192,8 @@ public final class BatchWriter<V> {
     private void reportUnconfirmed(Entry entry, @Nullable Throwable cause) {
         Write write = Objects.requireNonNull(entry.write);
         if (entry.isUpdate) {
-            writer.failedUpdates.add(write.id(), store.name(), entry.key, write, write.value());
+            writer.failedUpdates.add(
+                    write.id(), store.name(), entry.key, write, write.value(), /* isPrevious= */ false);
         }
         String message = "put " + store.name() + "/" + entry.key + ": its batch was not acknowledged";
         entry.result.completeExceptionally(new UnavailableException(message, Outcome.UNKNOWN, write.id(), cause));
@@ -255,8 +257,10 @@ public final class BatchWriter<V> {
                 }
             }
             long nanos = timeForRequest(WRITE_DIVISOR);
+            boolean takesTurns = writer.takesTurns && sent.stream().anyMatch(entry -> entry.isUpdate);
+            RequestOptions given = takesTurns ? options.withTicket(Ticket.WITHOUT_WAIT) : options;
             sent.forEach(entry -> entry.fate = Fate.UNKNOWN);
-            CompletableFuture<List<Fate>> written = Failures.attempt(() -> bytes.writeBatch(puts, options, nanos))
+            CompletableFuture<List<Fate>> written = Failures.attempt(() -> bytes.writeBatch(puts, given, nanos))
                     .exceptionally(failure -> Collections.nCopies(puts.size(), Failures.fateAfter(failure)));
             return Step.await(written, fates -> {
                 for (int i = 0; i < sent.size(); i++) {

@@ -3,6 +3,7 @@ package io.dynamo.internal.update;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.internal.update.UpdateQueue.Turn;
 import io.dynamo.spi.internal.ByteStore.Write;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,14 +37,19 @@ final class CoalescedWrite {
     private final long inviteUntilNanos;
     private Changes changes;
     private int followers;
+    private final List<CompletableFuture<Void>> returns = new ArrayList<>();
 
     /**
      * The outcome of the leader.
      *
      * @param sent its write, unless that was certainly not applied
      * @param failure why the leader has failed, if it has
+     * @param isOvertaken whether another node's or client's update came first, which is no failed try
      */
-    record End(@Nullable Write sent, @Nullable Throwable failure) {
+    record End(@Nullable Write sent, @Nullable Throwable failure, boolean isOvertaken) {
+
+        static final End OVERTAKEN = new End(null, null, /* isOvertaken= */ true);
+
         boolean isNotApplied() {
             return sent == null;
         }
@@ -68,6 +74,17 @@ final class CoalescedWrite {
         followers += changes.isEmpty() ? 0 : 1;
         changes = extended;
         return true;
+    }
+
+    /** Returns the future that an invited update completes when it has ended, or waits in the queue again. */
+    synchronized CompletableFuture<Void> expectReturn() {
+        returns.add(new CompletableFuture<>());
+        return returns.getLast();
+    }
+
+    /** Completes when all invited updates have returned, so that the leader can invite them to its next write. */
+    synchronized CompletableFuture<Void> allReturned() {
+        return CompletableFuture.allOf(returns.toArray(CompletableFuture<?>[]::new));
     }
 
     synchronized int followers() {

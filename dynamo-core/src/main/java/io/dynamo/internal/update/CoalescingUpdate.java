@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *       acknowledged before its call.
  *   <li>If the write is not applied, all updates start again. That includes a follower whose function threw or changed
  *       nothing, because it saw a value that never existed. An update makes its last try alone, so that another
- *       update's change, such as an oversized value, cannot make it fail.
+ *       update's change, such as an oversized value, cannot make it fail. A write that loses a race at the sequencer is
+ *       no try: its updates all run again within the leader's turn.
  *   <li>If the leader gives up with an unknown outcome, no function runs again. The followers that have enough time
  *       left resend the leader's write, each in its turn, until one succeeds. A follower whose function threw only
  *       rethrows its exception.
@@ -64,6 +65,8 @@ final class CoalescingUpdate<V> extends Update<V> {
     private @Nullable CoalescedWrite ledWrite;
     /** The write of another update that contains this update's change. */
     private @Nullable CoalescedWrite followedWrite;
+    /** Tells the leader of the last write that this update has joined that it is back in the queue, or has ended. */
+    private CompletableFuture<Void> returned = CompletableFuture.completedFuture(null);
 
     CoalescingUpdate(StoreWriter<V> writer, String key, UnaryOperator<Optional<V>> change, RequestOptions options) {
         super(writer, key, change, options);
@@ -72,7 +75,11 @@ final class CoalescingUpdate<V> extends Update<V> {
     /** Begins a try: waits for the key's turn, or for an invitation to a coalesced write. */
     Step<Optional<V>> beginTry() {
         Optional<RequestOptions> sharing = coalescingOptions();
-        return sharing.isPresent() ? inTurnOrInvited(sharing.get(), this::run, this::onInvited) : inTurn(this::run);
+        CompletableFuture<Void> awaited = returned;
+        Step<Optional<V>> next =
+                sharing.isPresent() ? inTurnOrInvited(sharing.get(), this::run, this::onInvited) : inTurn(this::run);
+        awaited.complete(null);
+        return next;
     }
 
     private Step<Optional<V>> onInvited(CoalescedWrite shared) {
@@ -143,13 +150,16 @@ final class CoalescingUpdate<V> extends Update<V> {
                 throw e;
             });
         } finally {
+            if (hasLeader && !shared.closed.isDone()) {
+                returned = shared.expectReturn();
+            }
             shared.inviteNext(environment.runtime.nanoTime());
         }
         if (!hasLeader) {
             return own.isNoOp() ? done() : lead(shared);
         }
         if (!isAdded) {
-            return startAgain();
+            return startAgain(/* isFailedTry= */ true);
         }
         followedWrite = shared;
         markUnconfirmed(environment.newWriteId());
@@ -174,14 +184,32 @@ final class CoalescingUpdate<V> extends Update<V> {
 
     /** Waits for the leader, and starts again if its write was not applied. */
     private Step<Optional<V>> awaitLeader(CoalescedWrite shared, Function<End, Step<Optional<V>>> then) {
-        return Step.await(withinTimeout(shared.ended), end -> end.isNotApplied() ? startAgain() : then.apply(end));
+        return Step.await(
+                withinTimeout(shared.ended),
+                end -> end.isNotApplied() ? startAgain(!end.isOvertaken()) : then.apply(end));
     }
 
-    private Step<Optional<V>> startAgain() {
+    private Step<Optional<V>> startAgain(boolean isFailedTry) {
         followedWrite = null;
         markNotApplied();
-        countFailedTry();
+        if (isFailedTry) {
+            countFailedTry();
+        }
         return beginTry();
+    }
+
+    /** Sends the followers back to the queue, and invites them again as soon as they are there. */
+    @Override
+    Step<Optional<V>> runAgain(Siblings current) {
+        CoalescedWrite refused = ledWrite;
+        if (refused == null) {
+            return super.runAgain(current);
+        }
+        ledWrite = null;
+        refused.ended.complete(End.OVERTAKEN);
+        CompletableFuture<Void> queued = refused.allReturned();
+        scheduleUnlessDone(queued, timeoutNanos / INVITING_DIVISOR, () -> queued.complete(null));
+        return Step.await(queued, _ -> super.runAgain(current));
     }
 
     /** Succeeds if the leader has. Otherwise resends the write, as the leader may just have had a shorter timeout. */
@@ -241,5 +269,6 @@ final class CoalescingUpdate<V> extends Update<V> {
         }
         releaseFollowers(failure);
         super.onEnd(failure);
+        returned.complete(null);
     }
 }

@@ -27,9 +27,10 @@ public final class FailedUpdates {
      *
      * @param write its write, unless that was certainly not applied
      * @param result the value to return, or null after a delete; a coalesced write also has the changes of later updates
+     * @param isPrevious whether that is the value before the update
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Failed(String store, String key, @Nullable Write write, byte @Nullable [] result) {
+    record Failed(String store, String key, @Nullable Write write, byte @Nullable [] result, boolean isPrevious) {
         boolean isNotApplied() {
             return write == null;
         }
@@ -45,8 +46,9 @@ public final class FailedUpdates {
         }
     }
 
-    synchronized void add(WriteId id, String store, String key, @Nullable Write write, byte @Nullable [] result) {
-        Failed failed = new Failed(store, key, write, write == null ? null : result);
+    synchronized void add(
+            WriteId id, String store, String key, @Nullable Write write, byte @Nullable [] result, boolean isPrevious) {
+        Failed failed = new Failed(store, key, write, write == null ? null : result, isPrevious);
         Failed before = byId.put(id, failed);
         bytes += failed.bytes() - (before == null ? 0 : before.bytes());
         for (Iterator<Failed> oldest = byId.values().iterator();

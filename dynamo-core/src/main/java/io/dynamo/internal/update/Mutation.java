@@ -85,7 +85,9 @@ final class Mutation<V> {
 
         WriteId id = writer.store.environment().newWriteId();
         Optional<V> value = DecodedRead.withDocument(
-                returned, document -> stamp(replaced(document, current).map(document::after).orElse(document), id));
+                returned,
+                document ->
+                        stamp(replaced(document, current).map(document::after).orElse(document), id));
         byte[] bytes = value.map(present -> encode(present, current)).orElse(null);
         // A document without a root reads as a missing key, so it is stored as a delete, unless its codec wraps it.
         boolean isRootless = bytes != null

@@ -10,6 +10,7 @@ import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
 import io.dynamo.internal.operation.Call;
@@ -50,6 +51,10 @@ public final class StoreWriter<V> {
     final LastDots lastDots;
     final CompactionPolicy compaction;
     final FailedUpdates failedUpdates;
+    /** Identifies the queue to the sequencers of its keys. */
+    final long caller;
+    /** Whether updates take turns with those of other nodes and clients. Those of counters and carts commute. */
+    final boolean takesTurns;
 
     public StoreWriter(StoreHandle<V> store, FailedUpdates failedUpdates) {
         this.store = store;
@@ -57,19 +62,28 @@ public final class StoreWriter<V> {
         this.lastDots = new LastDots();
         this.compaction = new CompactionPolicy(store.environment());
         this.failedUpdates = failedUpdates;
+        this.caller = store.environment().newCaller();
+        this.takesTurns = store.reconciler() != AddWinsCart.RECONCILER;
     }
 
-    private StoreWriter(StoreHandle<V> view, StoreWriter<V> original) {
+    private StoreWriter(StoreHandle<V> view, StoreWriter<V> original, boolean takesTurns) {
         this.store = view;
         this.queue = original.queue;
         this.lastDots = original.lastDots;
         this.compaction = original.compaction;
         this.failedUpdates = original.failedUpdates;
+        this.caller = original.caller;
+        this.takesTurns = takesTurns;
     }
 
     /** Returns a writer for another view of the same store. The writes of both are ordered together. */
     public StoreWriter<V> forView(StoreHandle<V> view) {
-        return new StoreWriter<>(view, this);
+        return new StoreWriter<>(view, this, takesTurns);
+    }
+
+    /** Returns a writer for the same view, whose updates take no turns with those of other nodes and clients. */
+    public StoreWriter<V> commuting() {
+        return new StoreWriter<>(store, this, /* takesTurns= */ false);
     }
 
     /** Encodes the value of a put, or refuses a value that only an update may write. */
@@ -111,10 +125,9 @@ public final class StoreWriter<V> {
         // A delete removes only what its read has seen, so that read needs a primary replica: a fallback may lack the
         // value. In a last-write-wins store, the delete wins by its timestamp instead (ADR 0022).
         Option[] all = isLastWriteWins() ? options : new Option[] {RequestOptions.needingPrimary(options)};
-        var delete = new QueuedOperation<WriteResult>(this, Verb.REMOVE, key, RequestOptions.of(Verb.REMOVE, all));
-        Supplier<Step<WriteResult>> readAndWrite =
-                () -> readContext(delete, context -> sendDelete(delete, context, delete.timeForRequest()));
-        return new Call<>(delete, () -> delete.inTurn(readAndWrite));
+        boolean isOfRecord = takesTurns && store.reconciler() == Document.RECONCILER;
+        DeleteByKey delete = new DeleteByKey(this, key, RequestOptions.of(Verb.REMOVE, all), isOfRecord);
+        return new Call<>(delete, delete::firstStep);
     }
 
     /** Prepares an update, which replaces the value of a key by the result of a function. */
@@ -165,7 +178,7 @@ public final class StoreWriter<V> {
                 result -> new Step.Done<>(PutContext.addTo(result, encoded)));
     }
 
-    private Step<WriteResult> sendDelete(Operation<WriteResult> delete, Context context, long leftNanos) {
+    Step<WriteResult> sendDelete(Operation<WriteResult> delete, Context context, long leftNanos) {
         if (context instanceof DocumentContext withDocuments) {
             return sendDocumentDelete(delete, withDocuments.read, leftNanos);
         }

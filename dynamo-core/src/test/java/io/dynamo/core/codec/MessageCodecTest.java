@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
+import io.dynamo.api.RequestOptions.Ticket;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.StoreDefinition;
@@ -65,6 +66,7 @@ import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
+import io.dynamo.core.wire.Sequencing;
 import io.dynamo.core.wire.TransferProtocol.RangeRequest;
 import io.dynamo.core.wire.TransferProtocol.RangeResponse;
 import io.dynamo.proto.AdminRequest;
@@ -179,7 +181,7 @@ class MessageCodecTest {
         samples.add(ofAValueThatExpires());
         List.of(ofThoseWhoForget(), ofThoseOnAnOlderCopy(), ofThoseWhoTellOfOthers())
                 .forEach(samples::addAll);
-        List.of(ReadSamples.ofKeys(), ofClusterStates(), ofMoves()).forEach(samples::addAll);
+        List.of(ReadSamples.ofKeys(), ofClusterStates(), ofMoves(), ofTurns()).forEach(samples::addAll);
         addAdministration(samples);
         samples.addAll(ReadSamples.ofGroups());
         samples.addAll(ReadSamples.ofAClaim());
@@ -187,10 +189,23 @@ class MessageCodecTest {
     }
 
     private static Message ofAttempt(Attempt earlier) {
+        return forwarded(earlier, Sequencing.NONE);
+    }
+
+    private static List<Message> ofTurns() {
+        return List.of(
+                forwarded(Attempt.FIRST, Sequencing.inTurn(new Ticket(-7, 1_000, 25_000_000))),
+                forwarded(Attempt.FIRST, Sequencing.WITHDRAWN),
+                forwarded(Attempt.RETRY_ELSEWHERE, Sequencing.after("b")),
+                CoordinatePutResponse.turnRefused(Optional.empty()),
+                CoordinatePutResponse.turnRefused(Optional.of(SET)));
+    }
+
+    private static Message forwarded(Attempt earlier, Sequencing sequencing) {
         byte[] value = earlier == Attempt.RETRY ? null : new byte[] {4};
         WriteCommand write = new WriteCommand(
                 ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier, false, 0, null, Lifetime.UNKNOWN, 0);
-        return new CoordinatePutRequest("carts", KEY, write, new CoordinatePutRequest.Acks(2, 1, 0, true));
+        return new CoordinatePutRequest("carts", KEY, write, new CoordinatePutRequest.Acks(2, 1, 0, true), sequencing);
     }
 
     private static List<Message> ofClusterStates() {
@@ -359,7 +374,8 @@ class MessageCodecTest {
                         null,
                         Lifetime.UNKNOWN,
                         0),
-                new CoordinatePutRequest.Acks(2, 1, 0, true));
+                new CoordinatePutRequest.Acks(2, 1, 0, true),
+                Sequencing.NONE);
     }
 
     private static List<Message> ofThoseWhoAreBehind() {

@@ -7,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.proto.GetResponse;
+import io.dynamo.client.proto.Refusal;
 import io.dynamo.client.proto.ScanResponse;
 import io.dynamo.client.proto.Seen;
 import io.dynamo.client.proto.Value;
@@ -18,8 +19,10 @@ import io.dynamo.spi.internal.ByteStore.Scanned;
 import io.dynamo.spi.internal.ByteStore.Sibling;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.SealingContext;
+import io.dynamo.spi.internal.TurnRefusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +106,19 @@ public final class ApiMapper {
                 .build();
     }
 
+    public static WriteResponse refusal(TurnRefusal refusal, long ring) {
+        Refusal.Builder answer = Refusal.newBuilder();
+        refusal.current().ifPresent(read -> answer.setCurrent(siblings(read, ring)));
+        return WriteResponse.newBuilder().setRefusal(answer).setRing(ring).build();
+    }
+
+    /** Returns the result of a write, or throws its {@link TurnRefusal}. */
     public static WriteResult result(WriteResponse response) {
+        if (response.hasRefusal()) {
+            Refusal refusal = response.getRefusal();
+            throw new TurnRefusal(
+                    refusal.hasCurrent() ? Optional.of(siblings(refusal.getCurrent())) : Optional.empty());
+        }
         return new WriteResult(
                 SealingContext.of(
                         response.getContext().toByteArray(),

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.PrimaryNeed;
+import io.dynamo.api.RequestOptions.Ticket;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.client.proto.ReadOptions;
 import io.dynamo.client.proto.WriteOptions;
@@ -34,6 +35,7 @@ public final class OptionMapper {
         ReadOptions.Builder read = ReadOptions.newBuilder()
                 .setNeedsPrimary(options.primary() == PrimaryNeed.ALWAYS)
                 .setIgnoresValue(options.primary() == PrimaryNeed.NONE)
+                .setForUpdate(options.ticket() != null)
                 .setAskAll(options.askAll())
                 .setTrace(options.trace())
                 .setSession(ByteString.copyFrom(
@@ -50,6 +52,12 @@ public final class OptionMapper {
                 .setRestored(options.restored())
                 .setSinceMillis(sinceMillis)
                 .setCoalescedCalls(options.coalescedCalls());
+        ifSet(
+                options.ticket(),
+                ticket -> write.getTicketBuilder()
+                        .setCaller(ticket.caller())
+                        .setWaitedNanos(ticket.waitedNanos())
+                        .setHoldNanos(ticket.holdNanos()));
         ifSet(options.w(), write::setW);
         ifSet(options.pw(), write::setPw);
         ifSet(options.durable(), write::setDurable);
@@ -87,6 +95,9 @@ public final class OptionMapper {
         } else if (read.getIgnoresValue()) {
             options.primary(PrimaryNeed.NONE);
         }
+        if (read.getForUpdate()) {
+            options.ticket(Ticket.WITHOUT_WAIT);
+        }
         if (read.getAskAll()) {
             options.askAll();
         }
@@ -113,6 +124,10 @@ public final class OptionMapper {
         }
         if (write.hasDurable()) {
             options.durable(write.getDurable());
+        }
+        if (write.hasTicket()) {
+            var ticket = write.getTicket();
+            options.ticket(new Ticket(ticket.getCaller(), ticket.getWaitedNanos(), ticket.getHoldNanos()));
         }
         if (write.getRestored()) {
             options.restored();

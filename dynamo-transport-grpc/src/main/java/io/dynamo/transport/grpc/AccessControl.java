@@ -9,6 +9,7 @@ import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.TopRequest;
+import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.spi.ClientService;
 import io.dynamo.transport.grpc.Permissions.Permission;
@@ -170,7 +171,7 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
                 ? Inspection.revealedStore(inspect.getRequest())
                 : storeField == null ? Permissions.ALL : (String) request.getField(storeField);
         boolean mayWrite = permissions.allows(names, Permission.WRITE, store);
-        Rule rule = isTracedWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
+        Rule rule = isReadingWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
         String missing = missingPermission(names, rule, store, mayWrite);
         if (missing != null && !isMember(names)) {
             throw denial(names, missing);
@@ -207,11 +208,14 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
                 + ": see transport.grpc.access on the nodes");
     }
 
-    /** Returns whether a write asks for a trace, which lists the key's versions and so needs the read permission. */
-    private static boolean isTracedWrite(Message request) {
-        return (request instanceof PutRequest put && put.getOptions().getTrace())
-                || (request instanceof DeleteRequest delete
-                        && delete.getOptions().getTrace());
+    /** Returns whether the answer to a write may show the key's versions, in a trace or in the refusal of a ticket. */
+    private static boolean isReadingWrite(Message request) {
+        WriteOptions options = switch (request) {
+            case PutRequest put -> put.getOptions();
+            case DeleteRequest delete -> delete.getOptions();
+            default -> WriteOptions.getDefaultInstance();
+        };
+        return options.getTrace() || options.hasTicket();
     }
 
     /** Returns the missing permission as text, or null if none is missing. A null rule admits only members. */

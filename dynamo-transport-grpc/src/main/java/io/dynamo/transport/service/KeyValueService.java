@@ -31,6 +31,7 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.TurnRefusal;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -214,6 +215,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 return Failures.attempt(() -> work.apply(this, identity)).whenComplete((result, failure) -> {
                     if (failure == null) {
                         sendWriteResult(answer, identity, result);
+                    } else if (Failures.unwrap(failure) instanceof TurnRefusal refusal) {
+                        sendRefusal(answer, identity, refusal);
                     } else {
                         answer.onError(ErrorMapper.ofWrite(failure, identity, /* succeeded= */ false));
                     }
@@ -226,6 +229,18 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 answer.onError(ErrorMapper.notBegun(identity));
             }
         });
+    }
+
+    private void sendRefusal(StreamObserver<WriteResponse> answer, RequestOptions.Id identity, TurnRefusal refusal) {
+        WriteResponse response;
+        try {
+            response = ApiMapper.refusal(refusal, services.node().ringDigest());
+        } catch (RuntimeException e) {
+            answer.onError(ErrorMapper.ofWrite(e, identity, /* succeeded= */ false));
+            return;
+        }
+        answer.onNext(response);
+        answer.onCompleted();
     }
 
     private void sendWriteResult(StreamObserver<WriteResponse> answer, RequestOptions.Id identity, WriteResult result) {

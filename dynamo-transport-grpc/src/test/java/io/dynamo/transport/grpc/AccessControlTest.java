@@ -16,6 +16,7 @@ import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.proto.BatchRequest;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.Ticket;
 import io.dynamo.client.proto.TopRequest;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.MembershipMapper;
@@ -227,6 +228,16 @@ class AccessControlTest {
 
         assertThat(control(ACCESS).check(List.of("shop.example.com"), "dynamo.v1.KeyValue/Put", put))
                 .isSameAs(put);
+        assertThat(catchThrowable(() -> control(ACCESS).check(List.of("writer"), "dynamo.v1.KeyValue/Put", put)))
+                .hasMessageContaining("permission to read store carts");
+    }
+
+    @Test
+    void ticketOfAWrite_needsTheRightToRead_becauseARefusalHasTheValues() {
+        WriteOptions.Builder inTurn = WriteOptions.newBuilder().setTicket(Ticket.getDefaultInstance());
+        PutRequest put =
+                PutRequest.newBuilder().setStore("carts").setOptions(inTurn).build();
+
         assertThat(catchThrowable(() -> control(ACCESS).check(List.of("writer"), "dynamo.v1.KeyValue/Put", put)))
                 .hasMessageContaining("permission to read store carts");
     }

@@ -51,6 +51,14 @@ public final class AsyncRecords<R extends Record> {
         });
     }
 
+    /** Changes a record, and returns the one before; see {@link Records#getAndUpdate}. */
+    public CompletionStage<R> getAndUpdate(String key, UnaryOperator<R> change, Option... options) {
+        return calls.start("getAndUpdate", () -> {
+            var update = mapper.update(key, change);
+            return store.update(key, update.returningPrevious(), options).thenApply(update::previous);
+        });
+    }
+
     /** Changes a record that exists; see {@link Records#updateIfPresent}. */
     public CompletionStage<Optional<R>> updateIfPresent(String key, UnaryOperator<R> change, Option... options) {
         return calls.start("updateIfPresent", () -> {

@@ -40,7 +40,7 @@ public final class Counters {
     private final Calls calls;
 
     private Counters(Records<Counter> records) {
-        this.records = records.unobserved();
+        this.records = records.forCounters();
         this.calls = records.calls;
     }
 

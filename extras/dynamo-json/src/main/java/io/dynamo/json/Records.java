@@ -83,13 +83,13 @@ public final class Records<R extends Record> {
 
     private Records(Records<R> observed) {
         this.mapper = observed.mapper;
-        this.store = observed.store;
+        this.store = observed.store.commuting();
         this.lenient = observed.lenient;
         this.calls = Calls.UNOBSERVED;
     }
 
-    /** Returns a view for {@link Counters}, which reports its calls itself. */
-    Records<R> unobserved() {
+    /** Returns a view for {@link Counters}, which reports its calls itself, and whose updates commute. */
+    Records<R> forCounters() {
         return new Records<>(this);
     }
 
@@ -154,6 +154,23 @@ public final class Records<R extends Record> {
             var update = mapper.update(key, change);
             return update.result(
                     store.update(key, update::applyOrCreate, options).orElseThrow());
+        });
+    }
+
+    /**
+     * Updates a record like {@link #update}, and returns the record before the change. Use it to take something out of a
+     * record: the function may run more than once, so it must not hand out what it has seen by a side effect.
+     *
+     * <pre>{@code
+     * List<String> before = queues.getAndUpdate("mail", queue -> queue.withoutFirst()).jobs();
+     * }</pre>
+     *
+     * @return the record that the function's last run has received; the initial record if the key was missing
+     */
+    public R getAndUpdate(String key, UnaryOperator<R> change, Option... options) {
+        return calls.block("getAndUpdate", () -> {
+            var update = mapper.update(key, change);
+            return update.previous(store.update(key, update.returningPrevious(), options));
         });
     }
 

@@ -10,6 +10,7 @@ import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
+import io.dynamo.core.wire.Sequencing;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +158,8 @@ class CoordinationCheckerTest {
                                 null,
                                 Lifetime.UNKNOWN,
                                 0),
-                        new CoordinatePutRequest.Acks(2, 0, 0, false)),
+                        new CoordinatePutRequest.Acks(2, 0, 0, false),
+                        Sequencing.NONE),
                 "k");
     }
 }

@@ -73,6 +73,14 @@ class BatchTest {
         return IntStream.range(0, count).mapToObj(i -> Map.entry("k" + i, value));
     }
 
+    /** A node creates records in a batch only if it orders their updates. */
+    private Stream<Map.Entry<String, Account>> sequencedByA(int count, Account value) {
+        return entries(10 * count, value)
+                .filter(entry ->
+                        cluster.preferenceList(entry.getKey()).getFirst().equals("a"))
+                .limit(count);
+    }
+
     static boolean isBatchWrite(Sent sent) {
         return sent.message() instanceof BatchReplicaRequest batch && batch.isWrite();
     }
@@ -488,10 +496,11 @@ class BatchTest {
     @Test
     void importOfRecords_isBatched_andDoublesNoSumWhenItIsRepeated() {
         cluster.network.lose(sent -> isBatchWrite(sent) && sent.to().equals("c"));
-        accounts("a").putAll(entries(20, new Account("x", 100)));
+        accounts("a").putAll(sequencedByA(20, new Account("x", 100)));
         assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
 
-        assertThat(accounts("c").putAll(entries(20, new Account("y", 100)))).isEqualTo(20);
+        assertThat(accounts("c").putAll(sequencedByA(20, new Account("y", 100))))
+                .isEqualTo(20);
 
         assertThat(accounts("b").scan("").map(Map.Entry::getValue)).hasSize(20).containsOnly(new Account("y", 100));
     }
@@ -541,9 +550,10 @@ class BatchTest {
     @Test
     void unconfirmedRecord_isNotCountedAgain_byAQueuedPut() {
         cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(PutReplicaRequest.class));
-        var load = accounts("a").async().putAll(entries(1, new Account("x", 100)));
+        String key = cluster.keyOn("a", 1);
+        var load = accounts("a").async().putAll(sequencedByA(1, new Account("x", 100)));
         cluster.time.run(Duration.ofMillis(400));
-        var queued = accounts("a").async().put("k0", new Account("y", 100));
+        var queued = accounts("a").async().put(key, new Account("y", 100));
         cluster.time.run(Duration.ofMillis(300));
 
         assertThat(cluster.network.sent(PutReplicaRequest.class)).isNotEmpty();
@@ -552,7 +562,7 @@ class BatchTest {
                 .isEmpty();
         cluster.network.heal();
         await(load.thenCompose(loaded -> queued));
-        assertThat(accounts("b").get("k0", Option.r(3))).contains(new Account("y", 100));
+        assertThat(accounts("b").get(key, Option.r(3))).contains(new Account("y", 100));
     }
 
     @Test

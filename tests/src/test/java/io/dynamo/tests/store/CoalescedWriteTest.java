@@ -355,7 +355,8 @@ class CoalescedWriteTest {
         long later = cluster.core("a").runtime().wallMillis() + 1;
         update(sums, plus(10));
         update(sums, old -> {
-            cluster.core("a").services().lowWatermark().raise(later);
+            List.of("a", "b", "c")
+                    .forEach(id -> cluster.core(id).services().lowWatermark().raise(later));
             return plus(100).apply(old);
         });
 

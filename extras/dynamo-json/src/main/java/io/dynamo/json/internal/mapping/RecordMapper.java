@@ -6,6 +6,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
+import io.dynamo.internal.update.ReturningPrevious;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
@@ -129,6 +130,16 @@ public final class RecordMapper<R extends Record> {
 
         public Optional<Document> applyOrCreate(Optional<Document> stored) {
             return Optional.of(apply(stored.orElse(Document.EMPTY)));
+        }
+
+        /** Returns {@link #applyOrCreate} for a call that returns the document before the update. */
+        public UnaryOperator<Optional<Document>> returningPrevious() {
+            return new ReturningPrevious<>(this::applyOrCreate);
+        }
+
+        /** Returns the record that the function has received, before it could change that in place. */
+        public R previous(Optional<Document> stored) {
+            return read(key, stored.orElse(Document.EMPTY));
         }
 
         public Document apply(Document stored) {

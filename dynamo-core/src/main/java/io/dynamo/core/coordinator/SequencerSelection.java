@@ -1,0 +1,60 @@
+package io.dynamo.core.coordinator;
+
+import io.dynamo.core.peer.Peer;
+import io.dynamo.core.ring.StoredKey;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the {@link Sequencer} of a key: the first healthy primary of this node's region (Dynamo §5). Nodes that agree
+ * on who is up choose the same one, without a message.
+ */
+final class SequencerSelection {
+
+    /** An update goes on without a nearby sequencer that has answered nothing for this long. */
+    static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private SequencerSelection() {}
+
+    /** Returns the sequencer; that of another region if this one has no healthy primary, and null if none has. */
+    static @Nullable Peer of(Coordinator coordinator, StoredKey key) {
+        return first(coordinator, PreferenceList.of(coordinator.routing(), key.store(), key.partition()));
+    }
+
+    /** Returns the sequencer, unless it has stopped answering. */
+    static @Nullable Peer responsive(Coordinator coordinator, StoredKey key) {
+        return ifResponsive(coordinator, of(coordinator, key));
+    }
+
+    /** Returns the other node that is, or was, the sequencer in another phase of a membership change; normally null. */
+    static @Nullable Peer otherSideOfMove(Coordinator coordinator, StoredKey key) {
+        PreferenceList moving = PreferenceList.moving(coordinator.routing(), key.store(), key.partition());
+        Peer other = moving == null ? null : ifResponsive(coordinator, first(coordinator, moving));
+        return other == null || other.isSelf() ? null : other;
+    }
+
+    /** Returns how much longer a node may stay silent before updates go on without it. */
+    static long silenceLeftNanos(Peer peer, long nowNanos) {
+        return SILENCE_NANOS_MAX
+                + CoordinatedRequest.withMargin(peer.distanceNanos())
+                - peer.unresponsiveNanos(nowNanos);
+    }
+
+    private static @Nullable Peer ifResponsive(Coordinator coordinator, @Nullable Peer peer) {
+        return peer != null && silenceLeftNanos(peer, coordinator.runtime().nanoTime()) > 0 ? peer : null;
+    }
+
+    private static @Nullable Peer first(Coordinator coordinator, PreferenceList list) {
+        Peer distant = null;
+        for (int rank = 0; rank < list.primaryCount(); rank++) {
+            Peer peer = list.peers()[rank];
+            if (peer.isUp() && !coordinator.storageOf(peer).rejectsNewData()) {
+                if (peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS) {
+                    return peer;
+                }
+                distant = distant == null ? peer : distant;
+            }
+        }
+        return distant;
+    }
+}

@@ -1,0 +1,66 @@
+package io.dynamo.core.coordinator;
+
+import io.dynamo.core.peer.Peer;
+
+/**
+ * Decides how long a forwarded update waits for its {@link Sequencer}. Giving up means merging, so a busy sequencer must
+ * not be taken for a failed one. The update therefore waits while that node answers anything, and probes it if no other
+ * request is open. It waits for at most a third of its time, which leaves enough for another coordinator.
+ */
+final class SequencerWait {
+
+    private static final int TIMEOUT_DIVISOR = 3;
+    private static final long CHECK_NANOS = SequencerSelection.SILENCE_NANOS_MAX / 8;
+
+    /** What the forwarding node does next. */
+    enum Action {
+        WAIT,
+        PROBE,
+        RESEND,
+        GIVE_UP
+    }
+
+    private final Peer sequencer;
+    private final long endNanos;
+    private final long resendNanos;
+    private long sentNanos;
+    private long dueNanos;
+    private boolean wasLate;
+
+    /** {@code resendNanos} is the time in which an ordinary forwarded write is answered. */
+    SequencerWait(Peer sequencer, long startNanos, long timeoutNanos, long resendNanos) {
+        this.sequencer = sequencer;
+        this.endNanos = startNanos + Math.max(timeoutNanos / TIMEOUT_DIVISOR, resendNanos);
+        this.resendNanos = resendNanos;
+    }
+
+    /** Records a send of the write, and returns {@link #delayNanos}. */
+    long onSent(long nowNanos) {
+        sentNanos = nowNanos;
+        return delayNanos(nowNanos);
+    }
+
+    /** Returns the time until the next {@link #onWake}. */
+    long delayNanos(long nowNanos) {
+        long untilGivingUp = Math.min(endNanos - nowNanos, SequencerSelection.silenceLeftNanos(sequencer, nowNanos));
+        long delayNanos = untilGivingUp > 0 ? Math.min(CHECK_NANOS, untilGivingUp) : CHECK_NANOS;
+        dueNanos = nowNanos + delayNanos;
+        return delayNanos;
+    }
+
+    Action onWake(long nowNanos) {
+        // If the timer is late, this node has paused, and the answer may be waiting in its socket.
+        boolean isLate = nowNanos - dueNanos > CHECK_NANOS && !wasLate;
+        wasLate = isLate;
+        if (isLate) {
+            return Action.WAIT;
+        } else if (nowNanos - endNanos >= 0
+                || !sequencer.isLinked()
+                || SequencerSelection.silenceLeftNanos(sequencer, nowNanos) <= 0) {
+            return Action.GIVE_UP;
+        } else if (nowNanos - sentNanos >= resendNanos) {
+            return Action.RESEND;
+        }
+        return sequencer.unresponsiveNanos(nowNanos) == 0 ? Action.PROBE : Action.WAIT;
+    }
+}
