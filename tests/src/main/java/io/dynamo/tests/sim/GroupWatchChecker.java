@@ -111,7 +111,8 @@ final class GroupWatchChecker<V> {
     /** The edits of a record stay on disk beside the tombstone that hides them. */
     private boolean hasLostToDelete(VersionSet stored) {
         return group.store.equals(Application.RECORDS)
-                && stored.versions().stream().anyMatch(version -> version.tombstoneMetadata() != null && !version.isExpiryTombstone());
+                && stored.versions().stream()
+                        .anyMatch(version -> version.tombstoneMetadata() != null && !version.isExpiryTombstone());
     }
 
     private void called(String key, ReadResult<V> read) {

@@ -178,6 +178,9 @@ public final class Simulation {
         groups.finish();
         List<String> violations = checker.judge();
         violations.addAll(application.judgeCalls());
+        if (violations.isEmpty()) {
+            violations.addAll(new ContentionPhase(cluster, plan.seed()).run());
+        }
         if (plan.features().containsAll(List.of(Feature.LISTS, Feature.COMPACTION)) && violations.isEmpty()) {
             watchers.forEach(WatchChecker::close);
             application.compactLists();

@@ -30,6 +30,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         DocumentBugs.ALL,
                         RecordBugs.ALL,
                         ListBugs.ALL,
+                        TurnBugs.ALL,
                         BatchBugs.ALL,
                         BackupBugs.ALL,
                         ClaimBugs.ALL,
