@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Orders the elements of a list as a fractional index, so that an insert need not renumber its neighbours (ADR 0068).
  *
  * <p>A position is a sequence of signed numbers, called <em>levels</em>, which are compared from the left. A missing
- * level counts as 0. Adding a level makes room between two positions: 5.1024 lies between 5 and 6. If repeated inserts
- * at one place reach {@link #LEVELS_MAX} levels, the surrounding elements get new, shorter positions.
+ * level counts as 0. Adding a level makes room between two positions: 5.1024 lies between 5 and 6. Elements are never
+ * renumbered, because a concurrent insert would lose its neighbours. So inserts into ever smaller gaps lengthen the
+ * positions there.
  */
 final class Position implements Comparable<Position> {
     private static final String PREFIX = "@";
@@ -17,7 +18,13 @@ final class Position implements Comparable<Position> {
     private static final int TYPICAL_CHARS = 24;
     private static final int RADIX = 36;
     private static final long STEP = 1_024;
-    private static final int LEVELS_MAX = 16;
+    /** From this level on, inserts evidently keep splitting one gap, so each new level gets much more room. */
+    private static final int DEEP_LEVEL = 4;
+
+    private static final long DEEP_STEP = 1L << 36;
+    private static final int HASH_BITS = 20;
+    /** The part of a gap that an insert uses up if the next one will probably be on its other side. */
+    private static final int GAP_DIVISOR = 64;
 
     private final long[] levels;
 
@@ -30,7 +37,7 @@ final class Position implements Comparable<Position> {
         if (text == null || !text.startsWith(PREFIX)) {
             return new Position();
         }
-        long[] levels = new long[Math.min(LEVELS_MAX, text.length() / 2)];
+        long[] levels = new long[text.length() / 2];
         int count = 0;
         try {
             for (int start = 1; start < text.length() && count < levels.length; count++) {
@@ -46,7 +53,7 @@ final class Position implements Comparable<Position> {
     }
 
     /**
-     * Returns a position for each element of a list. Existing positions change only if a gap has no room left.
+     * Returns a position for each element of a list. An existing position changes only if another equals it.
      *
      * @param kept the current positions in list order; null for an element that needs a new one
      * @param names the names of the elements, whose hashes separate concurrent inserts
@@ -58,15 +65,7 @@ final class Position implements Comparable<Position> {
             while (end < all.length && (all[end] == null || (end > start && isTie(all, start - 1, end)))) {
                 end++;
             }
-            if (end > start && !fill(all, start, end, names, millis)) {
-                // The gap has no room, so widen the run until both of its neighbours have few levels.
-                while (start > 0 && all[start - 1].hasManyLevels()) {
-                    start--;
-                }
-                while (end < all.length
-                        && (all[end] == null || all[end].hasManyLevels() || isTie(all, start - 1, end))) {
-                    end++;
-                }
+            if (end > start) {
                 fill(all, start, end, names, millis);
             }
         }
@@ -78,12 +77,8 @@ final class Position implements Comparable<Position> {
         return low >= 0 && all[low].compareTo(all[high]) == 0;
     }
 
-    private boolean hasManyLevels() {
-        return levels.length > LEVELS_MAX / 2;
-    }
-
-    /** Positions a run under one prefix, so no concurrent insert splits it. Returns false if levels ran out. */
-    private static boolean fill(Position[] all, int start, int end, List<String> names, long millis) {
+    /** Positions a run under one prefix, so no concurrent insert splits it. */
+    private static void fill(Position[] all, int start, int end, List<String> names, long millis) {
         Position first = between(
                 start > 0 ? all[start - 1] : null, end < all.length ? all[end] : null, millis, names.get(start));
         // Two concurrent runs with the same first element get the same prefix. This offset keeps them from mixing.
@@ -91,7 +86,6 @@ final class Position implements Comparable<Position> {
         for (int i = start; i < end; i++) {
             all[i] = i == start ? first : first.with(first.levels.length, offset + i - start);
         }
-        return first.levels.length < LEVELS_MAX;
     }
 
     /**
@@ -107,21 +101,37 @@ final class Position implements Comparable<Position> {
         } else {
             prefix = low == null ? new Position(Math.min(high.at(0) - 1, -millis)) : low.prefixTowards(high);
         }
-        return prefix.with(prefix.levels.length, (name.hashCode() * 0x9E3779B9) >>> 12); // Fibonacci hashing
+        long hash = (name.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - HASH_BITS); // Fibonacci hashing
+        long serial = low != null && high != null && prefix.levels.length > DEEP_LEVEL
+                ? Math.max(low.serial(), high.serial()) + 1
+                : 0;
+        return prefix.with(prefix.levels.length, serial << HASH_BITS | hash);
+    }
+
+    /** Returns how many inserts at deep levels have led to this position. The number precedes the hash. */
+    private long serial() {
+        return levels.length > DEEP_LEVEL ? levels[levels.length - 1] >> HASH_BITS : 0;
     }
 
     /** Returns a prefix that lies between this position and {@code high}, whatever levels are appended to it. */
     private Position prefixTowards(Position high) {
         int level = firstDifferingLevel(high);
         long gap = high.at(level) - at(level);
+        if (gap > GAP_DIVISOR && Math.abs(high.serial() - serial()) == 1) {
+            // Inserts that always fall between the last two, as in the middle of a list, alternate between the sides.
+            return with(
+                    level,
+                    high.serial() > serial() ? at(level) + gap / GAP_DIVISOR : high.at(level) - gap / GAP_DIVISOR);
+        }
         if (gap > 1) {
             return with(level, at(level) + gap / 2);
         }
         // No number is free at this level, so add one. Stay close to the longer position, which is probably the latest
         // insert. That leaves room on this level for a series of further inserts.
+        long step = level < DEEP_LEVEL ? STEP : DEEP_STEP;
         return high.levels.length > levels.length
-                ? high.with(level + 1, high.at(level + 1) - STEP)
-                : with(level + 1, at(level + 1) + STEP);
+                ? high.with(level + 1, high.at(level + 1) - step)
+                : with(level + 1, at(level + 1) + step);
     }
 
     /** Returns a copy that ends with the given level. */
