@@ -27,7 +27,7 @@ final class PreservedPaths {
         return text.toString();
     }
 
-    private static List<String> patterns(Cell put) {
+    static List<String> patterns(Cell put) {
         List<String> parts = List.of(put.value().split(SEPARATOR, -1));
         return parts.subList(1, parts.size());
     }
@@ -73,8 +73,8 @@ final class PreservedPaths {
         Tree result = tree.copy();
         Set<Long> pathHashes = new HashSet<>();
         for (Slot slot : tree.slots.all()) {
-            if (preserved.stream().allMatch(patterns -> patterns.stream().anyMatch(one -> covers(one, slot.path())))) {
-                result.slots.put(deleted.slots.get(slot.path()));
+            if (preserved.stream().allMatch(patterns -> covers(patterns, slot.path()))) {
+                result.slots.put(withoutRestatedSum(deleted.slots.get(slot.path()), tombstone));
                 pathHashes.add(Deduction.hash(slot.path()));
             }
         }
@@ -84,6 +84,18 @@ final class PreservedPaths {
                 .filter(deduction -> tree.context.containsKey(deduction.actor()))
                 .forEach(result.deductions::add);
         return result;
+    }
+
+    /** A put before the delete may have rewritten a sum that the delete has seen. */
+    private static Slot withoutRestatedSum(Slot slot, Tree tombstone) {
+        Cell delete = LastCall.DELETE.in(tombstone).getLast();
+        List<Cell> cells = new ArrayList<>(slot.cells());
+        cells.removeIf(cell -> LastCall.hasDetails(delete) && Put.isRestatedSum(cell) && -cell.rank() <= delete.rank());
+        return slot.with(cells);
+    }
+
+    static boolean covers(List<String> patterns, String path) {
+        return !patterns.isEmpty() && patterns.stream().anyMatch(pattern -> covers(pattern, path));
     }
 
     /** Returns whether a pattern matches a path or one of its ancestors. */

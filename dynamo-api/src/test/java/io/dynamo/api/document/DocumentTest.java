@@ -107,7 +107,7 @@ final class DocumentTest {
     }
 
     @Test
-    void compact_manyWritersAndRemovals_leavesOnlyTheValues() {
+    void compact_manyWritersAndRemovals_leavesTheValuesAndTheLastRemovalTimes() {
         Document grown = Document.EMPTY;
         for (int i = 0; i < 9; i++) {
             assertThat(grown.needsCompaction(Long.MAX_VALUE)).isFalse();
@@ -119,7 +119,7 @@ final class DocumentTest {
         assertThat(grown.needsCompaction(now + 2 * MINUTE)).isTrue();
         assertThat(grown.needsCompaction(now - 2)).isFalse();
         assertThat(compacted.sum("/n")).isEqualTo(-9);
-        assertThat(Document.CODEC.encode(compacted)).hasSize(40);
+        assertThat(Document.CODEC.encode(compacted)).hasSize(136);
         assertThat(merge(grown, compacted)).isEqualTo(compacted);
     }
 
@@ -131,7 +131,7 @@ final class DocumentTest {
         }
 
         assertThat(last.document().sum("/n")).isEqualTo(1);
-        assertThat(Document.CODEC.encode(last.document())).hasSizeLessThan(60);
+        assertThat(Document.CODEC.encode(last.document())).hasSizeLessThan(90);
     }
 
     @Test

@@ -5,7 +5,8 @@ package io.dynamo.json;
  * in {@code docs/corner-cases.md}, which begins as given here.
  */
 enum Anomaly {
-    PUT_IS_A_DIFFERENCE("A put stores only what differs from the record that it read"),
+    ADDITION_SURVIVES_PUT("Added elements and increments survive a later put"),
+    PUT_IS_A_DIFFERENCE("A later call that has not seen a put"),
     SUM_IS_A_DIFFERENCE("An update that sets a sum stores the difference"),
     CREATIONS_MERGE("If two calls create the same record or collection"),
     EDIT_IS_AN_INSERT("Editing an element of a set, or of a list without `@Id`, removes it and inserts another"),

@@ -93,9 +93,9 @@ class CorrectionTest {
         Document swapped = writers.put(Document.EMPTY, raw, new Unordered(8, 3, ""));
 
         Document edited = writers.update(swapped, raw, old -> new Unordered(1, old.to, "late arrival"));
-        Document put = writers.put(swapped, new Stay(0, 2, ""), new Stay(3, 9, ""));
+        Document corrected = writers.update(swapped, new Stay(0, 2, ""), _ -> new Stay(3, 9, ""));
 
-        assertThat(writers.read(Writers.merge(edited, put), raw)).isEqualTo(new Unordered(1, 9, "late arrival"));
+        assertThat(writers.read(Writers.merge(edited, corrected), raw)).isEqualTo(new Unordered(1, 9, "late arrival"));
     }
 
     @Test

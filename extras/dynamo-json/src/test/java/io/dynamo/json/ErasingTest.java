@@ -113,7 +113,7 @@ class ErasingTest {
     }
 
     @Test
-    void keyThatIsCreatedAnew_getsALateEdit_butNotItsOldContent() {
+    void keyThatIsCreatedAnew_getsNeitherALateEdit_norItsOldContent() {
         updateBeside(() -> {
             profiles("b").delete("k");
             assertThat(profiles("b").get("k")).isEmpty();
@@ -122,7 +122,7 @@ class ErasingTest {
             profiles("c").update("k", old -> new Profile("", 10, Set.of("eve"), Map.of()));
         });
 
-        assertThat(profiles("b").get("k")).contains(new Profile("", 11, Set.of("bob", "eve"), Map.of()));
+        assertThat(profiles("b").get("k")).contains(new Profile("", 10, Set.of("eve"), Map.of()));
     }
 
     @ParameterizedTest

@@ -96,13 +96,13 @@ class ListMergeTest {
     }
 
     @Test
-    void puts_storeOnlyTheirDifference() {
+    void laterPut_decidesItsElements_andKeepsThoseThatAnotherPutHasAdded() {
         Board x = new Board(List.of("x"), List.of(new Task("A", "", 5)), List.of());
         Document first = writers.put(start, NEW, x);
         Document second = writers.put(start, NEW, new Board(List.of("y"), read(start).tasks, List.of()));
 
         assertThat(writers.put(first, NEW, x).node("")).isEqualTo(first.node(""));
-        assertThat(read(merge(first, second))).isEqualTo(new Board(List.of("x", "y"), x.tasks, List.of()));
+        assertThat(read(merge(first, second))).isEqualTo(new Board(List.of("x", "y"), read(start).tasks, List.of()));
         assertThat(read(merge(first, writers.put(start, NEW, x)))).isEqualTo(x);
     }
 

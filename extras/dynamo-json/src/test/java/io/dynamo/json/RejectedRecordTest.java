@@ -179,13 +179,13 @@ class RejectedRecordTest {
     }
 
     @Test
-    void read_ofTwoValidPutsThatMergeIntoAnInvalidRecord_namesTheNestedType() {
+    void read_ofTwoValidUpdatesThatMergeIntoAnInvalidRecord_namesTheNestedType() {
         record Booking(Range days) {}
         Booking initial = new Booking(null);
         Document stored = writers.put(Document.EMPTY, initial, new Booking(range(1)));
         Document merged = Writers.merge(
-                writers.put(stored, initial, new Booking(range(8))),
-                writers.put(stored, initial, new Booking(new Range(Color.RED, 1, 3, Color.RED))));
+                writers.update(stored, initial, _ -> new Booking(range(8))),
+                writers.update(stored, initial, _ -> new Booking(new Range(Color.RED, 1, 3, Color.RED))));
 
         assertThatThrownBy(() -> writers.read(merged, initial)).hasMessageContaining("constructor of Range");
     }

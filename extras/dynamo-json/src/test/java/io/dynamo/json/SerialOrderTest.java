@@ -87,6 +87,9 @@ class SerialOrderTest {
     }
 
     private boolean isExplained(JsonNode start, RecordCalls.Call a, RecordCalls.Call b, JsonNode result) {
+        if (b.kind() == Kind.PUT && a.kind() != Kind.DELETE && !a.state().equals(b.state())) {
+            return isDecidedByPut(start, a, b.state(), result);
+        }
         if (isSerial(start, a, b, result, Set.of())) {
             return true;
         }
@@ -114,6 +117,13 @@ class SerialOrderTest {
             return true;
         }
         return isExplained;
+    }
+
+    private boolean isDecidedByPut(JsonNode start, RecordCalls.Call earlier, JsonNode put, JsonNode result) {
+        if (!result.equals(put)) {
+            anomalies.merge(Anomaly.ADDITION_SURVIVES_PUT, 1, Integer::sum);
+        }
+        return new LaterPut(earlier.kind() != Kind.PUT).allows(start, earlier.state(), put, result);
     }
 
     private static JsonNode withoutRepeatedLast(JsonNode json) {

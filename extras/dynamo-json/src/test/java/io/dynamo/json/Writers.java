@@ -3,6 +3,7 @@ package io.dynamo.json;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.mapping.RecordMapper;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -40,8 +41,11 @@ final class Writers {
         return changed.stamp(new WriteId(millis, millis));
     }
 
-    static Document merge(Document a, Document b) {
-        return Document.RECONCILER.merge(a, b);
+    /** Merges siblings as a reader does. */
+    static Document merge(Document... siblings) {
+        return Document.resolve(List.of(siblings)).stream()
+                .reduce(Document.RECONCILER::merge)
+                .orElseThrow();
     }
 
     /** Returns a mapper whose clock stands still. */

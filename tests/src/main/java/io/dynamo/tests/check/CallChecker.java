@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *   <li>I2, I8: nothing is found that was not written, or was refused.
  *   <li>I3: each add counts once, and any number of puts set a sum once.
  *   <li>I5: a delete or put removes the earlier writes for good, and so does expiry.
+ *       An edit that has lost to a delete does not appear in a record that is created afterwards.
  *   <li>BACK: a watch never goes back.
  * </ul>
  *
@@ -126,7 +127,8 @@ public final class CallChecker {
                     violated("I8", read, "shows the refused", mark);
                 } else {
                     calls.stream()
-                            .filter(removal -> mustHide(removal, read, write, mark))
+                            .filter(removal ->
+                                    mustHide(removal, read, write, mark) || mustDiscard(removal, read, write))
                             .forEach(removal -> violated("I5", read, "follows " + removal + ", but shows", mark));
                 }
             }
@@ -226,6 +228,32 @@ public final class CallChecker {
     private boolean mayMiss(CallEvent read, CallEvent write, long mark) {
         return exemptions.applies(Exemption.QUORUMS_DO_NOT_OVERLAP, !read.mustSee(write, mark))
                 || (read.consistency != Consistency.CONVERGED && isReadAfterDataLoss(write, read));
+    }
+
+    /** Returns whether an update has edited a record of which a delete has removed everything. */
+    private boolean mustDiscard(CallEvent delete, CallEvent read, CallEvent edit) {
+        long found = edit.shown() & ~edit.adds;
+        return isRecord
+                && delete.isDelete()
+                && found != 0
+                && calls.stream()
+                        .allMatch(write -> LongStream.of(each(write.adds & found))
+                                .allMatch(mark -> mustHide(delete, read, write, mark)))
+                && !exemptions.applies(Exemption.EDIT_OF_RECREATED_RECORD, mayBeCreatedBeside(delete, read));
+    }
+
+    /** Returns whether a call may have created or put the record, without seeing a delete or being seen by it. */
+    private boolean mayBeCreatedBeside(CallEvent delete, CallEvent read) {
+        return calls.stream()
+                .filter(write -> write.adds != 0 && (write.shown() & ~write.adds) == 0)
+                .filter(write -> write.outcome != Outcome.NOT_APPLIED && write.beganNanos <= read.endedNanos)
+                .anyMatch(write -> !mustFollow(write, delete, 0) && !mustFollow(delete, write, write.adds));
+    }
+
+    private boolean mustFollow(CallEvent later, CallEvent earlier, long mark) {
+        return earlier.isAcknowledgedBefore(later)
+                && later.mustSee(earlier, mark)
+                && !isReadAfterDataLoss(earlier, later);
     }
 
     /** Returns whether a removal forbids a read to show a mark. */
@@ -379,7 +407,9 @@ public final class CallChecker {
                 || calls.stream().anyMatch(delete -> isKeptBesideDelete(delete, read, write, mark))
                 || exemptions.applies(
                         Exemption.EDIT_OF_RECREATED_RECORD,
-                        news != 0 && mayEdit(write, lostToDeletes(read) & ~write.adds));
+                        news != 0
+                                && mayEdit(write, lostToDeletes(read) & ~write.adds)
+                                && calls.stream().anyMatch(call -> call.isDelete() && mayBeCreatedBeside(call, read)));
     }
 
     /** A watch that saw the key expire may read a concurrent update through a node whose clock is behind. */

@@ -28,7 +28,7 @@ public enum Exemption {
     CLOCKS_CHOOSE_THE_WINNER,
     /** An overwritten value appears as a sibling, and two coordinators had executed its write. */
     EXECUTED_TWICE,
-    /** A watch shows an edit again that had lost to a delete, because a concurrent call has created the record. */
+    /** An edit that had lost to a delete returns, because a call that has missed the delete has created the record. */
     EDIT_OF_RECREATED_RECORD,
     /** Deleted content returns with a later put that has missed both the delete and this content. */
     PUT_OVERRULES_DELETE,
@@ -36,7 +36,7 @@ public enum Exemption {
     UPDATED_WHILE_EXPIRING,
     /** A read is older than its session, and reports that the session has expired. */
     SESSION_EXPIRED,
-    /** The removal of a sum takes an old add that its read has missed, while the document is being compacted. */
+    /** A removal takes an old add that was compacted since its read. A delete must have missed another removal too. */
     REMOVAL_BESIDE_COMPACTION,
 
     /** A key has more siblings than its limit, because several coordinators each applied the limit. */

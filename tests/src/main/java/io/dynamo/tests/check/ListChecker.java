@@ -24,8 +24,8 @@ import java.util.function.Predicate;
  * <p>An update may move one element, past at least two others; otherwise it would be ambiguous which one has moved. It must
  * not remove an element that several updates insert, and only a list with ids may have such an element.
  *
- * <p>A read can contain an update that has lost to a delete, if another call has created the record again. The inserts of
- * that update must be there. Its changes of deleted elements may be, because any write can erase them.
+ * <p>A read can contain an update that has lost to a delete, if a call that has missed the delete has created the
+ * record. The inserts of that update must be there. Its changes of deleted elements may be, because any write can erase them.
  */
 public final class ListChecker {
 

@@ -246,16 +246,31 @@ final class DocumentChecker {
     }
 
     /**
-     * A removal that is concurrent with compaction takes the whole base, with the old adds that its read has missed.
+     * A removal that is concurrent with compaction takes the whole base, with the old adds that its read has missed. A
+     * delete does so only if it has missed another removal too.
      */
     private boolean mayHaveTakenBase(Write removal, int mark, Document document) {
         Write update = writes.get(mark / 2);
         return removal.fate != Fate.NOT_APPLIED
                 && mark % 2 == 1
-                && (removal.isDelete || removal.removedSum.equals(sumOf(update.number)))
+                && (removal.isDelete
+                        ? writes.stream().anyMatch(other -> removes(other, update) && mayMiss(removal, other))
+                        : removes(removal, update))
                 && !update.past.get(2 * removal.number)
                 && document.compactedMillis() > removal.compactedMillis
                 && update.began.plus(compactionAge).compareTo(removal.ended) < 0;
+    }
+
+    private static boolean removes(Write removal, Write update) {
+        return removal.fate != Fate.NOT_APPLIED
+                && (removal.isDelete || removal.removedSum.equals(sumOf(update.number)));
+    }
+
+    private static boolean mayMiss(Write delete, Write other) {
+        return other != delete
+                && (other.isDelete
+                        ? other.taken.intersects(delete.shown) || other.ended.compareTo(delete.began) >= 0
+                        : !delete.past.get(2 * other.number));
     }
 
     private void refuse(String what, BitSet marks, Write reader) {

@@ -38,15 +38,21 @@ class ConcurrentListsTest {
         Task c = new Task("c", false);
         Task done = new Task("a", true);
 
-        assertThat(merge(tasks(a, b, c), tasks(b, c, a), tasks(done, b, c))).isEqualTo(tasks(b, c, done));
+        Runnable edit = () -> boards("b").update("k", _ -> tasks(done, b, c), Option.r(1), Option.w(1));
+
+        assertThat(merge(tasks(a, b, c), tasks(b, c, a), edit)).isEqualTo(tasks(b, c, done));
     }
 
     private Board merge(Board start, Board earlier, Board later) {
+        return merge(start, earlier, () -> boards("b").put("k", later, Option.r(1), Option.w(1)));
+    }
+
+    private Board merge(Board start, Board earlier, Runnable later) {
         boards("a").put("k", start, Option.w(3));
         cluster.isolate("a");
         boards("a").put("k", earlier, Option.r(1), Option.w(1));
         cluster.run(Duration.ofSeconds(1));
-        boards("b").put("k", later, Option.r(1), Option.w(1));
+        later.run();
         cluster.reconnectAll();
         cluster.run(Duration.ofSeconds(5));
         return boards("a").get("k", Option.r(3)).orElseThrow();
