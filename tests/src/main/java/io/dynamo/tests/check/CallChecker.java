@@ -273,8 +273,7 @@ public final class CallChecker {
                 && !exemptions.applies(Exemption.EXECUTED_TWICE, evidence.wasExecutedTwice(mark))
                 && !isKeptBesideDelete(removal, read, write, mark)
                 && !hasExpired(removal, read, mark)
-                && !isExtendedBesideDelete(removal, read, mark)
-                && !isExtendedBesidePut(removal, read, mark)
+                && !isForgottenByCreation(removal, mark)
                 && !isExtendedByCreation(removal, read, mark);
     }
 
@@ -289,56 +288,18 @@ public final class CallChecker {
                         .anyMatch(update -> evidence.mayBeExtended(update.adds, creation.endedNanos)));
     }
 
-    /** A delete that finds the key expired has no content to clear from a concurrent update that still found it. */
-    private boolean isExtendedBesideDelete(CallEvent removal, CallEvent read, long mark) {
-        return removal.isDelete()
-                && Stream.concat(updatesThatFound(mark, read.shown()), putsThatKeep(mark, read.shown()))
-                        .filter(update -> update.beganNanos <= removal.endedNanos)
-                        .anyMatch(update -> mayBeUnseen(update, removal))
-                && evidence.mayBeExtended(mark, removal.endedNanos);
-    }
-
-    /** A put that finds a record expired creates it, and so removes nothing from an update that it could not see. */
-    private boolean isExtendedBesidePut(CallEvent put, CallEvent read, long mark) {
-        return isRecord
-                && put.isPut()
-                && Stream.concat(updatesThatFound(mark, read.shown()), unansweredUpdates(mark, read.shown()))
-                        .filter(update -> update.beganNanos <= put.endedNanos || missesExpiry(update, put, mark))
-                        .anyMatch(update -> mayBeUnseen(update, put))
-                && evidence.mayBeExtended(mark, put.endedNanos);
-    }
-
-    private static boolean mayBeUnseen(CallEvent update, CallEvent removal) {
-        return !update.isAcknowledgedBefore(removal) || !removal.mustSee(update, update.adds);
-    }
-
-    /**
-     * Returns whether an update has missed a put, and also the write with which the key had expired for that put. The
-     * update then still finds the key with its earlier, longer lifetime, although it begins after the put.
-     */
-    private boolean missesExpiry(CallEvent update, CallEvent put, long mark) {
-        return (update.shown() & put.adds) == 0
-                && !update.mustSee(put, 0)
-                && updatesThatFound(mark, ~update.shown())
-                        .anyMatch(shortening -> evidence.hadExpired(shortening.adds, put.endedNanos));
+    /** An update that creates an expired key again drops its history, so a later removal clears nothing from a renewal. */
+    private boolean isForgottenByCreation(CallEvent removal, long mark) {
+        return calls.stream()
+                .filter(update -> update.adds != 0 && !update.isPut() && (update.shown() & mark) == 0)
+                .filter(update -> update.outcome != Outcome.NOT_APPLIED && update.beganNanos <= removal.endedNanos)
+                .anyMatch(update -> evidence.mayBeExtended(mark, Math.min(update.endedNanos, removal.endedNanos)));
     }
 
     /** Returns the updates that have read a mark, and added one of the {@code added} marks. */
     private Stream<CallEvent> updatesThatFound(long mark, long added) {
         return calls.stream()
                 .filter(update -> (update.adds & added) != 0 && (update.shown() & ~update.adds & mark) != 0);
-    }
-
-    /** Returns the puts that preserve a mark as an unknown field, and added one of the {@code added} marks. */
-    private Stream<CallEvent> putsThatKeep(long mark, long added) {
-        return calls.stream().filter(put -> put.isPut() && (put.adds & added) != 0 && (put.removes & mark) == 0);
-    }
-
-    /** Returns the updates that began before a mark expired, and took effect without reporting what they had read. */
-    private Stream<CallEvent> unansweredUpdates(long mark, long added) {
-        return calls.stream()
-                .filter(update -> (update.adds & added) != 0 && !update.isPut() && update.outcome != Outcome.OK)
-                .filter(update -> !evidence.hadExpired(mark, update.beganNanos));
     }
 
     /** A removal is lost with the sibling that carries it, if that expires before a longer-lived one arrives. */

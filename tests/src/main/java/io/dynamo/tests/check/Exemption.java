@@ -17,10 +17,7 @@ public enum Exemption {
     ACCEPTED_SNAPSHOT,
     /** A sibling expires, because a replica lacked the sibling that extends its lifetime. */
     EXTENSION_ARRIVED_LATE,
-    /**
-     * An expired value returns beside a write whose context is from before the expiry, or that has
-     * missed the shortening of the lifetime.
-     */
+    /** An expired value returns with a write that has read it in time, and that no delete or put could clear. */
     EXPIRED_VALUE_UNSEEN,
     /** Most clocks are wrong, so a key expires early or late on some or all primaries, or a later {@code lww} write wins with a lower timestamp. */
     NO_MAJORITY_OF_CLOCKS,

@@ -141,49 +141,20 @@ class CallCheckerTest implements CallChecker.Evidence {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, true, true, MAJORITY, 5, 0",
-        "false, true, true, MAJORITY, 5, 1",
-        "true, false, true, MAJORITY, 5, 1",
-        "true, true, false, MAJORITY, 5, 2",
-        "true, true, false, SLOPPY, 5, 0",
-        "true, true, true, MAJORITY, 4, 1"
-    })
-    void addThatHadExpiredAtItsDelete_returnsOnlyInAnUnseenUpdateThatIsExtended(
-            boolean hadExpired,
-            boolean isExtended,
-            boolean isConcurrent,
-            Consistency ofUpdate,
-            long updated,
-            int violations) {
-        CallEvent update = call(ofUpdate, 0).writes(8, 0).returned(new Content(0, updated, 0));
-        delete();
-        if (isConcurrent) {
-            update.ended(Outcome.OK, nowNanos);
-        }
-        expired = ADD;
-        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
-        isOutlived = isExtended;
-        call(CONVERGED, 0).returned(new Content(0, 5, 0));
-        assertThat(checker.check()).hasSize(violations);
-    }
-
-    @ParameterizedTest
     @CsvSource({"true, true, true, 0", "false, true, true, 1", "true, false, true, 1", "true, true, false, 1"})
-    void addThatHadExpiredAtItsDelete_returnsInAConcurrentPutThatIsExtended(
-            boolean hadExpired, boolean isExtended, boolean isConcurrent, int violations) {
-        CallEvent put = isConcurrent ? call(MAJORITY, 0).writes(4, CallEvent.ITEMS) : null;
-        delete();
+    void expiredAdd_outlivesADelete_onlyIfAnUpdateHasCreatedItsKeyAgain(
+            boolean isCreatedAgain, boolean hadExpired, boolean isExtended, int violations) {
+        CallEvent renewal = call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, 0));
         expired = ADD;
         expiredNanos = hadExpired ? nowNanos : Long.MAX_VALUE;
         isOutlived = isExtended;
-        if (put == null) {
-            call(MAJORITY, 0).writes(4, CallEvent.ITEMS);
-        } else {
-            put.ended(Outcome.OK, nowNanos);
+        if (isCreatedAgain) {
+            call(SLOPPY, 0).writes(32, 0).returned(new Content(0, 16, 0));
         }
-        call(CONVERGED, 0).returned(new Content(4, 1, CallChecker.BALANCE));
-        assertThat(checker.check()).hasSize(violations);
+        delete();
+        renewal.ended(Outcome.OK, nowNanos);
+        call(CONVERGED, 0).returned(new Content(0, 5, 0));
+        assertThat(checker.check()).filteredOn(text -> text.startsWith("I5")).hasSize(violations);
     }
 
     @ParameterizedTest
@@ -246,56 +217,17 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertThat(checker.check()).filteredOn(text -> text.startsWith("I5")).hasSize(violations);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "true, true, concurrent, 5, 0",
-        "true, true, unseen, 5, 0",
-        "true, true, seen, 5, 1",
-        "true, true, later, 5, 1",
-        "false, true, concurrent, 5, 1",
-        "true, false, concurrent, 5, 1",
-        "true, true, concurrent, 4, 1"
-    })
-    void itemThatHadExpiredAtAPut_staysOnlyInAnUnseenUpdateThatIsExtended(
-            boolean hadExpired, boolean isExtended, String order, long updated, int violations) {
+    @Test
+    void itemThatAPutFoundExpired_mustNotStayInARenewal() {
         createRecord();
-        CallEvent update = order.equals("later") ? null : call(SLOPPY, 0);
-        call(ONE_PRIMARY, order.equals("seen") ? 15 : 3).writes(16, CallEvent.ITEMS);
+        CallEvent renewal = call(SLOPPY, 0).writes(12, 0).returned(record(5));
+        call(ONE_PRIMARY, 3).writes(16, CallEvent.ITEMS);
         expired = 1;
-        expiredNanos = hadExpired ? nowNanos : nowNanos + 1;
-        isOutlived = isExtended;
-        (update == null ? call(SLOPPY, 0) : update).writes(12, 0).returned(record(updated));
-        if (update != null && order.equals("concurrent")) {
-            update.ended(Outcome.OK, nowNanos);
-        }
-        call(CONVERGED, 0).returned(new Content(21, 5, CallChecker.BALANCE + 5));
-        assertThat(checker.check())
-                .filteredOn(text -> text.startsWith("I5") && text.endsWith("[item 0]"))
-                .hasSize(violations);
-    }
-
-    /** The history of seed 970168 of the profile swarm. */
-    @ParameterizedTest
-    @CsvSource({
-        "true, SLOPPY, 65, 0",
-        "false, SLOPPY, 65, 1", // the shorter lifetime had not ended
-        "true, MAJORITY, 65, 1", // the update had to see the put
-        "true, SLOPPY, 69, 1", // it has seen the shorter lifetime
-        "true, SLOPPY, 81, 1" // it has seen the put
-    })
-    void itemThatAPutFoundExpired_staysInALaterUpdate_onlyIfThatStillFoundTheLongerLifetime(
-            boolean hadExpired, Consistency consistency, long updated, int violations) {
-        createRecord();
-        call(SLOPPY, 0).writes(12, 0).returned(record(5));
-        call(MAJORITY, 3).writes(16, CallEvent.ITEMS);
-        expired = hadExpired ? 15 : 3;
+        expiredNanos = nowNanos;
         isOutlived = true;
-        hasOneLifetime = true;
-        call(consistency, 0).writes(192, 0).returned(record(updated));
-        call(CONVERGED, 0).returned(new Content(81, 65, CallChecker.BALANCE + 65));
-        assertThat(checker.check())
-                .filteredOn(text -> text.startsWith("I5") && text.contains("(CONVERGED") && text.endsWith("[item 0]"))
-                .hasSize(violations);
+        renewal.ended(Outcome.OK, nowNanos);
+        call(CONVERGED, 0).returned(new Content(21, 5, CallChecker.BALANCE + 5));
+        assertThat(checker.check()).anyMatch(text -> text.startsWith("I5") && text.endsWith("[item 0]"));
     }
 
     @ParameterizedTest
