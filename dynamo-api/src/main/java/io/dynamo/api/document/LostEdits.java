@@ -32,6 +32,15 @@ final class LostEdits {
                         .noneMatch(put -> put.rank() > deleteMillis);
     }
 
+    /** Returns the hidden cells of a tree that was cleared by its expiry. Its delete gets the time of the last real one. */
+    static List<Cell> afterExpiry(Tree tree, Tree cleared) {
+        long deleteMillis = RemovalTimes.of(tree).ofDelete();
+        return LastCall.DELETE.in(cleared).stream()
+                .filter(_ -> deleteMillis != RemovalTimes.NEVER)
+                .map(delete -> new Cell(delete.dot(), deleteMillis, delete.value()))
+                .toList();
+    }
+
     /** Returns whether another tree has removals that a tree has not seen. Their roots suffice. */
     static boolean missesRemovals(Tree tree, Tree other) {
         return RemovalTimes.cells(other).stream().anyMatch(cell -> !tree.hasSeen(cell.dot()));

@@ -56,7 +56,8 @@ public record LocalRecord(
      *
      * @param writtenBy the write that created it
      * @param writtenAt when it was written, by the clock of its coordinator
-     * @param value the encoded value; empty for a tombstone, or if it is withheld
+     * @param value the encoded value; empty for a tombstone, for a document that has lost to a delete, or if it is
+     *     withheld
      * @param withheldBytes the size of a value that was withheld from a remote dashboard, because it is too large or
      *     was not requested; always empty in the node's own process
      * @param expiresAt when reads stop returning the value; empty for never. A tombstone has it only if it stands for

@@ -129,7 +129,7 @@ final class PurgeSteps {
     }
 
     private void search(int partition, TombstoneSearch search, CompletableFuture<Boolean> isPurged) {
-        var _ = core.read(partition, data -> search.next(data.tombstones())).whenComplete((result, failure) -> {
+        var _ = core.read(partition, data -> search.next(data.tombstones(), data.expiring())).whenComplete((result, failure) -> {
             if (failure != null) {
                 isPurged.completeExceptionally(failure);
             } else if (result == TombstoneSearch.Result.MORE_PAGES) {

@@ -43,7 +43,6 @@ import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.operation.Failures;
-import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.CompleteRead;
@@ -216,9 +215,10 @@ final class NodeByteStore implements ByteStore {
         VersionSet visible = visible(read.set());
         List<Sibling> values = new ArrayList<>(1);
         long nowMillis = services.clock().earliestMillis();
-        Observed observed = Observed.of(visible, read.set().highestTimestamp(), nowMillis);
+        VersionSet unexpired = node.leftovers().erase(store, generation, key, visible.asOf(nowMillis));
+        // A key that is created again must not keep the expiry of an edit that has lost to a delete.
+        Observed observed = Observed.of(unexpired.hasValue() ? visible : unexpired, read.set().highestTimestamp(), nowMillis);
         long expiryMillis = observed.endMillis();
-        VersionSet unexpired = visible.asOf(nowMillis);
         for (Version version : unexpired.distinctWrites()) {
             Slice value = version.content();
             if (value != null) {
@@ -535,7 +535,7 @@ final class NodeByteStore implements ByteStore {
     /** Returns whether a get finds a listed key, whose documents may have lost their root to a delete. */
     private boolean exists(PartitionPage.Entry entry) {
         return !StoredDocuments.isAnyIn(entry.read().set())
-                || !TombstoneMetadata.isAbsent(siblings(openedGeneration, entry.key(), entry.read()));
+                || !siblings(openedGeneration, entry.key(), entry.read()).values().isEmpty();
     }
 
     @Override
@@ -553,7 +553,7 @@ final class NodeByteStore implements ByteStore {
     private List<Scanned> scanned(long generation, List<PartitionPage.Entry> entries) {
         return entries.stream()
                 .map(entry -> new Scanned(key(entry), siblings(generation, entry.key(), entry.read())))
-                // A value may have expired since its partition was read.
+                // A value may have lost to a delete, or have expired since its partition was read.
                 .filter(entry -> !entry.read().values().isEmpty())
                 .toList();
     }

@@ -28,7 +28,7 @@ public record LaneData(
         PendingHandoffs handoffs = new PendingHandoffs(replica, node, hints);
         PartitionTrees trees = new PartitionTrees(node.engine(), replica.stagedKeys());
         Tombstones tombstones = new Tombstones(replica, node, policy);
-        ExpiringValues expiring = new ExpiringValues(replica, node.engine(), policy);
+        ExpiringValues expiring = new ExpiringValues(replica, node, policy);
         replica.setParticipants(/* filter= */ tombstones, handoffs, tombstones, expiring, trees);
         return new LaneData(replica, handoffs, trees, tombstones, expiring);
     }

@@ -70,14 +70,17 @@ public final class RecordEvents {
         List<Version> visible = (isLastWriteOnly ? set.lastWriteOnly() : set).versions();
         long[] endMillis = set.dropMillis(isLastWriteOnly);
         List<LocalVersion> versions = new ArrayList<>();
-        for (Version version : set.versions()) {
+        List<Version> leftovers = isLastWriteOnly ? List.of() : Leftovers.in(set);
+        for (Version stored : set.versions()) {
+            boolean isLeftover = leftovers.contains(stored);
+            Version version = isLeftover ? stored.asTombstone() : stored;
             versions.add(new LocalVersion(
                     entry(version.dot()),
                     Instant.ofEpochMilli(HybridClock.millis(version.timestamp())),
                     Optional.ofNullable(version.value()).map(byte[]::clone),
                     /* withheldBytes= */ Optional.empty(),
-                    expiry(version, endMillis[versions.size()]),
-                    /* isOverruled= */ !visible.contains(version)));
+                    isLeftover ? Optional.empty() : expiry(version, endMillis[versions.size()]),
+                    /* isOverruled= */ !visible.contains(stored)));
         }
         return versions;
     }

@@ -6,9 +6,12 @@ import io.dynamo.core.peer.PartitionListener;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequests;
 import io.dynamo.core.peer.RequestHandlers;
+import io.dynamo.core.replica.Leftovers;
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.tombstone.DueQueue.Due;
 import io.dynamo.core.tombstone.Tombstones.Candidate;
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.spi.StorageException;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Schedules the removal of expired values, tombstones and obsolete version-vector entries in the partitions of one
  * {@link Lane}, to which it is confined.
  *
- * <p>Every second, it replaces expired values by tombstones. A tombstone is {@linkplain Tombstones purged} only after
+ * <p>Every second, it replaces expired values and leftovers by tombstones. A tombstone is {@linkplain Tombstones purged} only after
  * all members have agreed in a {@link PurgeRound}. So at each purge interval, this class checks every partition, and
  * starts a {@link PurgeSweep}, a series of rounds, if records are due, this node is first in the preference list, and
  * all members are connected. It also answers the purge requests of other nodes.
@@ -62,6 +66,7 @@ public final class PurgeLane implements PartitionListener {
     // The members that block purging, by partition; and for other threads, the number of partitions by member.
     private final SortedMap<Integer, List<String>> blockedBy = new TreeMap<>();
     private volatile Map<String, Integer> blocked = Collections.emptyMap();
+    private BiConsumer<StoredKey, VersionSet> eraser = (_, _) -> {};
     private boolean isClosed;
 
     /**
@@ -114,6 +119,11 @@ public final class PurgeLane implements PartitionListener {
                     this::checkAllPartitions);
             schedule(SECOND_NANOS, this::expire);
         }
+    }
+
+    /** Sets what deletes the {@link Leftovers} of a record. Call it before {@link #start}. */
+    public void onLeftovers(BiConsumer<StoredKey, VersionSet> erase) {
+        eraser = erase;
     }
 
     /** Registers the handler for the purge rounds of other nodes. */
@@ -192,7 +202,7 @@ public final class PurgeLane implements PartitionListener {
 
     private void expirePage(long nowMillis, int partition, @Nullable Due after, Runnable release) {
         try {
-            Due last = expiring.drop(partition, nowMillis, after, services.startSlice());
+            Due last = expiring.drop(partition, nowMillis, after, services.startSlice(), this::eraseLeftovers);
             if (last != null) {
                 services.replica().whenCommitted(() -> {
                     release.run();
@@ -205,6 +215,16 @@ public final class PurgeLane implements PartitionListener {
         }
         release.run();
         expire(nowMillis, partition + 1, /* after= */ null);
+    }
+
+    /** One delete is enough, so it is left to the first primary that is available. */
+    private void eraseLeftovers(StoredKey key, VersionSet set) {
+        boolean isFirst = Arrays.stream(services.routing().preferenceList(key.partition()))
+                .takeWhile(peer -> !peer.isSelf())
+                .noneMatch(services::canStore);
+        if (isFirst) {
+            eraser.accept(key, set);
+        }
     }
 
     private void checkAllPartitions() {

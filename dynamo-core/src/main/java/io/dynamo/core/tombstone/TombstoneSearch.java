@@ -13,7 +13,7 @@ public final class TombstoneSearch {
 
     /** The result of reading one page. */
     public enum Result {
-        /** A record waits for its purge. The next call reads the same page again. */
+        /** A record waits for its purge, or still has a deleted value. The next call reads the same page again. */
         FOUND,
         MORE_PAGES,
         NONE_LEFT
@@ -24,7 +24,10 @@ public final class TombstoneSearch {
         this.deletedByMillis = deletedByMillis;
     }
 
-    public Result next(Tombstones tombstones) {
+    public Result next(Tombstones tombstones, ExpiringValues expiring) {
+        if (expiring.isAnyDue(partition, deletedByMillis)) {
+            return Result.FOUND;
+        }
         Tombstones.Page page = tombstones.readDeletedPage(partition, deletedByMillis, after, PAGE_ENTRIES);
         after = page.last();
         return !page.candidates().isEmpty() ? Result.FOUND : after == null ? Result.NONE_LEFT : Result.MORE_PAGES;

@@ -181,7 +181,7 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
         if (!(failure instanceof IllegalStateException)) {
             return CompletableFuture.failedFuture(failure);
         }
-        return store.read(key, (same, absent) -> {}).start().thenApply(read -> {
+        return store.read(key).start().thenApply(read -> {
             throw ((TypedReadResult<?>) read)
                     .valueException("the class of store " + store.name() + " cannot replace the value of", failure);
         });

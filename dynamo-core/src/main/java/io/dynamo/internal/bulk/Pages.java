@@ -7,8 +7,6 @@ import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.internal.operation.TombstoneMetadata;
-import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.spi.internal.ByteStore.Page;
 import io.dynamo.spi.internal.ByteStore.Scanned;
 import java.util.ArrayList;
@@ -18,19 +16,15 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
  * Reads a listing or a scan page by page. Each page carries the position of the next one, and has the whole timeout,
  * because the number of pages is unlimited.
- *
- * @param isLive returns false for a key that counts as deleted although values are still stored; see
- *     {@link TombstoneMetadata}
  */
 public record Pages<T>(
-        StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source, Predicate<T> isLive) {
+        StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source) {
     private static final byte[] FIRST_PAGE = {};
 
     /** Requests one page. */
@@ -41,25 +35,17 @@ public record Pages<T>(
     public static Pages<String> ofKeys(StoreHandle<?> store, Option... options) {
         RequestOptions given = RequestOptions.of(Verb.KEYS, options);
         return new Pages<>(
-                store, Verb.KEYS, "", given, (start, nanos) -> store.bytes().keys(start, given, nanos), key -> true);
+                store, Verb.KEYS, "", given, (start, nanos) -> store.bytes().keys(start, given, nanos));
     }
 
-    public static Pages<Scanned> ofScan(StoreWriter<?> writer, String prefix, Option... options) {
-        StoreHandle<?> store = writer.store;
+    public static Pages<Scanned> ofScan(StoreHandle<?> store, String prefix, Option... options) {
         RequestOptions given = RequestOptions.of(Verb.SCAN, options);
         return new Pages<>(
                 store,
                 Verb.SCAN,
                 prefix,
                 given,
-                (start, nanos) -> store.bytes().scan(prefix, start, given, nanos),
-                found -> {
-                    boolean isAbsent = TombstoneMetadata.isAbsent(found.read());
-                    if (isAbsent) {
-                        writer.deleteLeftovers(found.key(), found.read());
-                    }
-                    return !isAbsent;
-                });
+                (start, nanos) -> store.bytes().scan(prefix, start, given, nanos));
     }
 
     public <R> Operation<R> operation() {
@@ -97,7 +83,6 @@ public record Pages<T>(
                         source.page(start, read.timeoutNanos),
                         page -> new Step.Done<>(new Page<>(
                                 page.items().stream()
-                                        .filter(isLive)
                                         .map(convert)
                                         .toList(),
                                 page.next()))));
@@ -111,7 +96,6 @@ public record Pages<T>(
     private <E> Step<List<E>> collect(byte[] start, long timeoutNanos, int limit, Function<T, E> convert, List<E> all) {
         return Step.await(source.page(start, timeoutNanos), page -> {
             page.items().stream()
-                    .filter(isLive)
                     .limit(limit - all.size())
                     .map(convert)
                     .forEach(all::add);

@@ -13,7 +13,6 @@ import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.internal.operation.TombstoneMetadata;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.ByteStore.Page;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -48,7 +46,6 @@ public final class PrefixDelete {
     private final StoreHandle<?> store;
     private final Supplier<CompletionStage<ClusterStatus>> status;
     private final String prefix;
-    private final Predicate<Scanned> isSelected;
     private final RequestOptions options;
     private final Option timeout;
     private final Option[] writeOptions;
@@ -59,13 +56,11 @@ public final class PrefixDelete {
             StoreWriter<?> writer,
             Supplier<CompletionStage<ClusterStatus>> status,
             String prefix,
-            Predicate<Scanned> isSelected,
             Option... given) {
         this.writer = writer;
         this.store = writer.store;
         this.status = status;
         this.prefix = prefix;
-        this.isSelected = isSelected;
         this.options = RequestOptions.of(Verb.DELETE_ALL, given);
         this.timeout = Option.timeout(Duration.ofNanos(store.bytes().timeoutNanos(options, /* isWrite= */ true)));
         List<Option> write = new ArrayList<>();
@@ -83,12 +78,7 @@ public final class PrefixDelete {
             throw new IllegalArgumentException(
                     "prefix is empty; allowed: at least one character. To delete all keys, drop the store");
         }
-        return new PrefixDelete(writer, status, prefix, found -> true, options);
-    }
-
-    /** Selects the keys of the whole store that read as absent, but still have values; see {@link TombstoneMetadata}. */
-    public static PrefixDelete ofLeftovers(StoreWriter<?> writer, Supplier<CompletionStage<ClusterStatus>> status) {
-        return new PrefixDelete(writer, status, "", found -> TombstoneMetadata.isAbsent(found.read()));
+        return new PrefixDelete(writer, status, prefix, options);
     }
 
     /** Deletes the keys and returns their number. {@code progress} gets the number so far after each page. */
@@ -110,7 +100,7 @@ public final class PrefixDelete {
                 if (!isDryRun) {
                     delete(page).block();
                 }
-                count(page);
+                keys += page.items().size();
                 progress.accept(keys);
                 position = page.next();
             } while (position.length > 0);
@@ -139,7 +129,7 @@ public final class PrefixDelete {
                         .thenCompose(page -> BulkCall.start(() -> delete(page)).thenApply(deleted -> page))
                         .thenAcceptAsync(
                                 page -> {
-                                    count(page);
+                                    keys += page.items().size();
                                     if (page.next().length > 0) {
                                         deleteFrom(pages, page.next(), result);
                                     } else {
@@ -175,8 +165,7 @@ public final class PrefixDelete {
                 Verb.SCAN,
                 prefix,
                 scan,
-                (start, nanos) -> store.bytes().scan(prefix, start, scan, nanos),
-                isSelected);
+                (start, nanos) -> store.bytes().scan(prefix, start, scan, nanos));
     }
 
     /** Returns the membership, unless all copies of an acknowledged write may be out of reach. */
@@ -210,13 +199,6 @@ public final class PrefixDelete {
     private BulkCall<Long> delete(Page<Scanned> page) {
         hasWritten |= !page.items().isEmpty();
         return BulkCall.deleteAll(writer, page.items(), writeOptions);
-    }
-
-    /** Counts the keys that a reader would have found. */
-    private void count(Page<Scanned> page) {
-        keys += page.items().stream()
-                .filter(found -> !TombstoneMetadata.isAbsent(found.read()))
-                .count();
     }
 
     private DynamoException incomplete(DynamoException failure) {

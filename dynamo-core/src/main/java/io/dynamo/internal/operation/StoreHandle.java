@@ -8,9 +8,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.spi.internal.ByteStore;
-import io.dynamo.spi.internal.ByteStore.Siblings;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 
 /** Combines a store's {@link ByteStore} with the codec and the reconciler of its values. Thread-safe. */
 public record StoreHandle<V>(
@@ -24,18 +22,14 @@ public record StoreHandle<V>(
         return new Operation<>(environment, bytes, name, verb, key, RequestOptions.of(verb, options));
     }
 
-    /** Prepares the read of a key. If it has no live value, {@code ifAbsent} gets the raw read, to clean it up. */
-    public Call<ReadResult<V>> read(String key, BiConsumer<String, Siblings> ifAbsent, Option... options) {
+    /** Prepares the read of a key. */
+    public Call<ReadResult<V>> read(String key, Option... options) {
         Operation<ReadResult<V>> get = operation(Verb.GET, key, options);
         return new Call<>(
                 get,
-                () -> Step.await(bytes.get(key, get.options, get.timeoutNanos), read -> {
-                    TypedReadResult<V> result = new TypedReadResult<>(this, key, read);
-                    if (result.siblings().isEmpty()) {
-                        ifAbsent.accept(key, read);
-                    }
-                    return new Step.Done<>(result);
-                }));
+                () -> Step.await(
+                        bytes.get(key, get.options, get.timeoutNanos),
+                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read).decodeNow())));
     }
 
     /** Encodes a value. One that is clearly too large is refused first; the node checks the exact size. */

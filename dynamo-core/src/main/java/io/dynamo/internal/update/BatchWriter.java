@@ -104,7 +104,7 @@ public final class BatchWriter<V> {
                     WriteId id = store.environment().newWriteId();
                     Write write =
                             new Write(value, head.context(), expiry, id, Attempt.FIRST, Operation.UNSTAMPED, null);
-                    return condition.test(head) ? Optional.of(write) : Optional.empty();
+                    return condition.test(head) ? Optional.of(write.byKey()) : Optional.empty();
                 });
     }
 

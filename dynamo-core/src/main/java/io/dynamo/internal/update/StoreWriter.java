@@ -15,7 +15,6 @@ import io.dynamo.api.document.Document;
 import io.dynamo.api.document.DocumentValue;
 import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.DocumentContext;
-import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.PutContext;
 import io.dynamo.internal.operation.Step;
@@ -140,17 +139,6 @@ public final class StoreWriter<V> {
             update.holdValue(sized.bytes());
         }
         return new Call<>(update, update::beginTry);
-    }
-
-    /**
-     * Deletes the values that are still stored for a key that reads as absent. They are edits of a document that have
-     * lost to a concurrent delete. Nothing waits for this delete: if it fails, the next reader tries again.
-     */
-    public void deleteLeftovers(String key, Siblings read) {
-        if (!read.values().isEmpty()) {
-            var unused =
-                    Failures.attempt(() -> delete(key, DocumentContext.of(read)).start());
-        }
     }
 
     boolean isLastWriteWins() {

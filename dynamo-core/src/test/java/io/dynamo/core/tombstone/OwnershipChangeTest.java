@@ -63,11 +63,11 @@ class OwnershipChangeTest {
         onLane(() -> replica.stage(KEY, StoredRecord.NONE, StoredRecord.NONE.merge(value()), Durability.SYNC));
         isPrimary = false;
         onLane(() -> data.expiring()
-                .drop(KEY.partition(), EXPIRES_MILLIS, null, node.readLatency().startSlice()));
+                .drop(KEY.partition(), EXPIRES_MILLIS, null, node.readLatency().startSlice(), (_, _) -> {}));
         isPrimary = true;
         assertThat(replica.loadUncached(KEY).set().hasValue()).isTrue();
         onLane(() -> data.expiring()
-                .drop(KEY.partition(), EXPIRES_MILLIS, null, node.readLatency().startSlice()));
+                .drop(KEY.partition(), EXPIRES_MILLIS, null, node.readLatency().startSlice(), (_, _) -> {}));
         assertThat(replica.loadUncached(KEY).set().hasValue()).isFalse();
     }
 

@@ -98,7 +98,6 @@ class AbsentDocumentTest {
             read.run();
             cluster.run(PAUSE);
             assertThat(documents.keys()).containsExactly(OTHER);
-            assertThat(StoredValues.count(cluster, "notes", KEY)).isZero();
         }
     }
 

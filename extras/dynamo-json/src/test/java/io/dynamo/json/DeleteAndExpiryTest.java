@@ -49,6 +49,32 @@ class DeleteAndExpiryTest {
         assertThat(sessions(small).get("k")).isEmpty();
     }
 
+    @Test
+    void deletedRecord_staysGone_ifItIsRenewedAfterItsSuccessorHasExpired() {
+        sessions(large).put("k", ALICE, HOUR, Option.w(3));
+        partition();
+        sessions(large).delete("k");
+        sessions(large).put("k", ANONYMOUS, BRIEF);
+        cluster.run(DROPPED);
+        renew(small);
+        heal();
+
+        assertThat(sessions(small).get("k")).isEmpty();
+    }
+
+    @Test
+    void deletedCounter_regainsNothing_ifItIsRenewedAfterItsSuccessorHasExpired() {
+        counters(large).add("k", 100, HOUR, Option.w(3));
+        partition();
+        counters(large).delete("k");
+        counters(large).add("k", 10, BRIEF);
+        cluster.run(DROPPED);
+        counters(small).add("k", 1, HOUR);
+        heal();
+
+        assertThat(counters(large).get("k")).isEqualTo(1);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"key", "context", "token"})
     void delete_thatFindsARecordExpired_winsOverItsRenewal(String by) {

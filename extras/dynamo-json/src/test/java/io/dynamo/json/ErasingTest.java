@@ -13,11 +13,9 @@ import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.internal.operation.TombstoneMetadata;
-import io.dynamo.internal.store.TypedStore;
 import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.testsupport.Tier;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,19 +56,6 @@ class ErasingTest {
         final Consumer<Store<Document>> action;
 
         Delete(Consumer<Store<Document>> action) {
-            this.action = action;
-        }
-    }
-
-    enum Reader {
-        GET(records -> assertThat(records.get("k")).isEmpty()),
-        GET_ALL(records -> assertThat(records.getAll(List.of("k"))).isEmpty()),
-        SCAN(records -> assertThat(records.scan("")).isEmpty()),
-        UPDATE(records -> assertThat(records.updateIfPresent("k", old -> old)).isEmpty());
-
-        final Consumer<Records<Profile>> action;
-
-        Reader(Consumer<Records<Profile>> action) {
             this.action = action;
         }
     }
@@ -123,34 +108,6 @@ class ErasingTest {
         });
 
         assertThat(profiles("b").get("k")).contains(new Profile("", 10, Set.of("eve"), Map.of()));
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void reader_thatFindsAnEditWhichHasLostToADelete_erasesIt(Reader reader) {
-        updateBeside(() -> profiles("b").delete("k"));
-        cluster.run(Duration.ofSeconds(1));
-        assertThat(raw("b").keys()).isEmpty();
-        assertThat(StoredValues.count(cluster, "profiles", "k")).isPositive();
-
-        reader.action.accept(profiles("c"));
-        cluster.run(Duration.ofSeconds(1));
-
-        assertThat(StoredValues.count(cluster, "profiles", "k")).isZero();
-        assertThat(stored()).doesNotContain("secret", "Quay", "bob");
-    }
-
-    @Test
-    void purgeCommand_deletesAnEditWhichHasLostToADelete_andNoRecord() {
-        profiles("a").put("other", NEW);
-        updateBeside(() -> profiles("b").delete("k"));
-        cluster.run(Duration.ofSeconds(1));
-        assertThat(StoredValues.count(cluster, "profiles", "k")).isPositive();
-
-        TypedStore.of(raw("c")).prepareLeftoverDelete().block(_ -> {});
-
-        assertThat(StoredValues.count(cluster, "profiles", "k")).isZero();
-        assertThat(raw("c").keys()).containsExactly("other");
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.Stores;
-import io.dynamo.internal.store.TypedStore;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Purge.Step;
 import io.dynamo.proto.AdminResponse;
@@ -88,8 +87,8 @@ final class PurgeCommand implements Callable<Integer> {
             do {
                 await(this::findStableMembership);
                 awaitStep(Step.HANDOFF, "is handing off writes");
-                awaitStep(Step.COMPARE, "is comparing its data with the other replicas");
                 await(() -> hasMembershipChanged || deleteLeftovers());
+                awaitStep(Step.COMPARE, "is comparing its data with the other replicas");
                 awaitStep(Step.TOMBSTONES, "has tombstones that are not purged yet");
                 awaitStep(Step.FILES, "is rewriting its files");
             } while (hasMembershipChanged);
@@ -184,7 +183,7 @@ final class PurgeCommand implements Callable<Integer> {
         return waiting.isEmpty();
     }
 
-    /** An update that has lost to a delete still holds the whole record, and only a reader can recognize it. */
+    /** Nodes erase an update that has lost to a delete when they store it. If an earlier build has, it takes a read. */
     private boolean deleteLeftovers() {
         List<String> stores = DataCommand.status(client).getNodesList().stream()
                 .flatMap(node -> node.getDocumentStoresList().stream())
@@ -192,9 +191,9 @@ final class PurgeCommand implements Callable<Integer> {
                 .toList();
         for (String name : stores) {
             report("scanning store " + name + " for updates of deleted records");
-            TypedStore.of(client.store(name, Codec.bytes(), Reconciler.siblings()))
-                    .prepareLeftoverDelete()
-                    .block(_ -> checkTimeout());
+            client.store(name, Codec.bytes(), Reconciler.siblings())
+                    .keys(io.dynamo.api.Option.askAll())
+                    .forEach(_ -> checkTimeout());
         }
         return true;
     }

@@ -117,7 +117,10 @@ public final class KeyHistory {
         return changed;
     }
 
-    /** Restores the values that are readable again, such as one whose expiry a sibling has extended. */
+    /**
+     * Restores the values that are readable again, such as one whose expiry a sibling has extended. Discards those that
+     * have lost to a delete.
+     */
     List<Version> restoreValues(LocalRecord record, long nowMillis) {
         List<String> heads = heads();
         List<Version> changed = new ArrayList<>();
@@ -125,6 +128,8 @@ public final class KeyHistory {
             Version known = versions.get(dot(reported.writtenBy()));
             if (known != null && known.text() == null && heads.contains(known.id())) {
                 update(known, currentContent(known.withContent(content(reported)), nowMillis), changed);
+            } else if (known != null && reported.value().isEmpty() && content(reported).absence() == Absence.DELETED) {
+                update(known, content(reported), changed);
             }
         }
         return changed;
