@@ -239,7 +239,8 @@ final class ReplicaCodec {
         Wire.GetReplicaRequest.Builder out = Wire.GetReplicaRequest.newBuilder()
                 .setStore(get.store())
                 .setKey(wrap(get.key()))
-                .setIsForMajority(get.isForMajority());
+                .setIsForMajority(get.isForMajority())
+                .setIsTakeover(get.isTakeover());
         get.retried()
                 .ifPresent(
                         id -> out.setIsRetry(true).setIdMillis(id.epochMillis()).setIdRandom(id.random()));
@@ -253,7 +254,8 @@ final class ReplicaCodec {
                 in.getKey().toByteArray(),
                 in.getIsRetry() ? Optional.of(new WriteId(in.getIdMillis(), in.getIdRandom())) : Optional.empty(),
                 in.getKnown().isEmpty() ? Optional.empty() : Optional.of(Fields.decodeDigest(in.getKnown())),
-                in.getIsForMajority());
+                in.getIsForMajority(),
+                in.getIsTakeover());
     }
 
     private static Wire.CoordinatePutRequest.Builder encode(CoordinatePutRequest put) {
@@ -278,7 +280,6 @@ final class ReplicaCodec {
                 .setExpiresAtMillis(write.expiry().atMillis())
                 .setLifetime(wrap(write.lifetime().encoded()))
                 .setPrecedence(write.precedence())
-                .setWithdrawn(put.sequencing().isWithdrawn())
                 .setUnresponsive(put.sequencing().unresponsive());
         put.sequencing()
                 .ticket()
@@ -312,7 +313,6 @@ final class ReplicaCodec {
                 new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable(), in.getAwaitsAll()),
                 new Sequencing(
                         in.hasTicket() ? Optional.of(decode(in.getTicket())) : Optional.empty(),
-                        in.getWithdrawn(),
                         in.getUnresponsive()));
     }
 

@@ -415,9 +415,6 @@ final class ForwardRequest extends CoordinatedRequest {
         if (hasStateMismatch && nowNanos < deadlineNanos) {
             hasStateMismatch = false;
             sendsToCurrent--;
-            if (sequencerWait != null && SequencerSelection.of(coordinator, key) != coordinators[0]) {
-                sequencing = Sequencing.WITHDRAWN;
-            }
             if (elapsedNanos() - askedNanos >= 2 * waitNanos() && !isLast()) {
                 // The mismatch persists: a node whose storage has failed never adopts a new ring. Move on, but assume
                 // that the node may still receive and mint a delayed copy of the write.

@@ -44,7 +44,6 @@ final class Sequencer {
     /**
      * The write of an update.
      *
-     * @param placement the digest of the routing table by which the write came to this node
      * @param isForwarded whether its sender can try another node if this one has no room
      * @param isCaughtUp whether a {@link SequencerCatchUp} has succeeded for it
      */
@@ -55,7 +54,6 @@ final class Sequencer {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             long arrivedNanos,
-            long placement,
             boolean isForwarded,
             boolean isCaughtUp) {
 
@@ -76,7 +74,6 @@ final class Sequencer {
                     plan,
                     result,
                     arrivedNanos,
-                    placement,
                     isForwarded,
                     caughtUp);
         }
@@ -135,27 +132,20 @@ final class Sequencer {
                 plan,
                 result,
                 nowNanos,
-                coordinator.routing().digest(),
                 isForwarded,
                 /* isCaughtUp= */ false);
         Peer predecessor = SequencerSelection.otherSideOfMove(coordinator, key);
         if (predecessor == null) {
             decide(write);
         } else {
-            // It answers only under the same placement, so it has accepted its last update by then.
             Write delayed = write.delayed(/* caughtUp= */ false);
-            SequencerCatchUp.from(predecessor, coordinator, store, key, leftNanos(write), () -> decide(delayed));
+            SequencerCatchUp.takeOver(predecessor, coordinator, store, key, leftNanos(write), () -> decide(delayed));
         }
     }
 
     /** Returns whether this node orders the updates of a key, and would accept a write without delay. */
     boolean acceptsAtOnce(StoredKey key, VersionSet stored, WriteCommand command) {
-        return isChosen(key) && !turns.containsKey(key) && stored.countUnseenBy(command.seen()) == 0;
-    }
-
-    private boolean isChosen(StoredKey key) {
-        Peer chosen = SequencerSelection.of(coordinator, key);
-        return chosen != null && chosen.isSelf();
+        return coordinator.isSequencerOf(key) && !turns.containsKey(key) && stored.countUnseenBy(command.seen()) == 0;
     }
 
     private void decide(Write write) {
@@ -180,14 +170,14 @@ final class Sequencer {
         VersionSet stored = coordinator.replica().peek(write.key);
         CausalContext seen = write.command.seen();
         boolean isHolder = turn != null && turn.holder == write.ticket().caller();
-        boolean isPlacementCurrent = write.placement == coordinator.routing().digest();
+        boolean isMisrouted = isMisrouted(write);
         boolean isNext =
                 turn == null ? stored.countUnseenBy(seen) == 0 : isHolder && turn.shown.countUnseenBy(seen) == 0;
-        if ((isNext && isPlacementCurrent)
+        if ((isNext && !isMisrouted)
                 || coordinator.replica().findEarlierAttempt(write.key, write.command.id()) != null) {
             return true;
         }
-        if (!isPlacementCurrent) {
+        if (isMisrouted) {
             write.refuse(Optional.empty());
         } else if (turn != null && !isHolder) {
             await(turn, write.delayed(write.isCaughtUp));
@@ -199,8 +189,18 @@ final class Sequencer {
         return false;
     }
 
+    /**
+     * Returns whether the sender may be in another phase of a membership change, so that it must choose again. If that
+     * goes on for half of the update's time, they disagree about a failure instead, and the update goes on here.
+     */
+    private boolean isMisrouted(Write write) {
+        return coordinator.routing().movingList(write.key.partition()) != null
+                && !coordinator.isSequencerOf(write.key)
+                && write.ticket().waitedNanos() < write.plan.timeoutNanos();
+    }
+
     private void coordinate(Write write) {
-        if (!isChosen(write.key)) {
+        if (!coordinator.isSequencerOf(write.key)) {
             coordinator.stats().recordMissedTurn();
         }
         coordinateUnordered(write);

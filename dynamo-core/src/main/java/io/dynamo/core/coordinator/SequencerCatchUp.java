@@ -22,6 +22,7 @@ final class SequencerCatchUp extends CoordinatedRequest {
     private static final int TIMEOUT_DIVISOR = 3;
 
     private final StoredKey key;
+    private final GetReplicaRequest message;
     private final List<Peer> unanswered;
     private final Predicate<CausalContext> isEnough;
     private final Consumer<Boolean> done;
@@ -32,21 +33,35 @@ final class SequencerCatchUp extends CoordinatedRequest {
             Coordinator coordinator,
             StorePolicy store,
             StoredKey key,
+            GetReplicaRequest message,
             long writeNanos,
             List<Peer> asked,
             Predicate<CausalContext> isEnough,
             Consumer<Boolean> done) {
         super(coordinator, store, writeNanos / TIMEOUT_DIVISOR, /* recorder= */ null);
         this.key = key;
+        this.message = message;
         this.unanswered = new ArrayList<>(asked);
         this.isEnough = isEnough;
         this.done = done;
     }
 
-    /** Fetches the record of one node. {@code done} also runs if that fails. */
-    static void from(
+    /**
+     * Fetches the record of the node that is the sequencer in the other phase of a membership change. That node answers
+     * once it has accepted its last update. {@code done} also runs if it fails, or if this node is the one to step down.
+     */
+    static void takeOver(
             Peer other, Coordinator coordinator, StorePolicy store, StoredKey key, long writeNanos, Runnable done) {
-        new SequencerCatchUp(coordinator, store, key, writeNanos, List.of(other), _ -> false, _ -> done.run()).start();
+        new SequencerCatchUp(
+                        coordinator,
+                        store,
+                        key,
+                        GetReplicaRequest.takeover(store.name(), key.key()),
+                        writeNanos,
+                        List.of(other),
+                        _ -> !coordinator.isSequencerOf(key),
+                        _ -> done.run())
+                .start();
     }
 
     /**
@@ -64,7 +79,8 @@ final class SequencerCatchUp extends CoordinatedRequest {
         List<Peer> others = Arrays.stream(list.peers(), 0, list.primaryCount())
                 .filter(peer -> !peer.isSelf() && peer.isUp())
                 .toList();
-        var request = new SequencerCatchUp(coordinator, store, key, writeNanos, others, all -> all.covers(seen), done);
+        var get = new GetReplicaRequest(store.name(), key.key());
+        var request = new SequencerCatchUp(coordinator, store, key, get, writeNanos, others, all -> all.covers(seen), done);
         int r = coordinator.routing().quorum(store.name()).r();
         request.isAnyMissing = others.size() + 1 < list.primaryCount()
                 || !coordinator.writeHolders(store.name(), key.partition(), r).isEmpty();
@@ -80,7 +96,7 @@ final class SequencerCatchUp extends CoordinatedRequest {
         for (Peer peer : List.copyOf(unanswered)) {
             peer.recordRequest(requests.nanoTime());
             if (SequencerSelection.silenceLeftNanos(peer, requests.nanoTime()) <= 0
-                    || !send(peer, new GetReplicaRequest(store.name(), key.key()))) {
+                    || !send(peer, message)) {
                 giveUp(peer);
             }
         }

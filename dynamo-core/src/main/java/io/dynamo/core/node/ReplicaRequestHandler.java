@@ -158,6 +158,10 @@ final class ReplicaRequestHandler {
         if (rejectIfRecovering(caller, key.partition())) {
             return;
         }
+        if (request.isTakeover() && coordinator.isSequencerOf(key)) {
+            caller.reject(Rejection.Reason.OTHER_PLACEMENT, "this node still orders the updates of the key");
+            return;
+        }
         boolean isInDoubt =
                 request.isForMajority() && services.node().crashCheck().onClaim();
         String risk = request.isForMajority() ? primaries.snapshotRisk(key) : "";
@@ -357,10 +361,6 @@ final class ReplicaRequestHandler {
         WriteCommand write = request.write();
         WriteCommand command =
                 !write.isRetry() && maybeApplied.containsKey(caller.id()) ? write.withAttempt(Attempt.RETRY) : write;
-        if (request.sequencing().isWithdrawn() && !command.isRetry() && !mayHaveMinted(key, command)) {
-            recordAndReply(caller, CoordinatePutResponse.turnRefused(Optional.empty()));
-            return;
-        }
         WritePlan plan = new WritePlan(
                 request.quorum().w(),
                 request.quorum().pw(),
@@ -379,15 +379,6 @@ final class ReplicaRequestHandler {
         }
         var unused = result.whenComplete(
                 (done, failure) -> recordAndReply(caller, failure == null ? succeeded(done) : failed(failure)));
-    }
-
-    private boolean mayHaveMinted(StoredKey key, WriteCommand command) {
-        try {
-            return replica.findEarlierAttempt(key, command.id()) != null;
-        } catch (StorageException | WriteIdException e) {
-            // Coordinating the write reports the failure.
-            return true;
-        }
     }
 
     private void recordAndReply(Caller caller, CoordinatePutResponse response) {

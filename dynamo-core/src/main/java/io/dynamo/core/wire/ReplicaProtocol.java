@@ -26,15 +26,21 @@ public final class ReplicaProtocol {
      * @param known the digest of the versions that the coordinator already has, which the replica need not send
      * @param isForMajority whether the read relies on each replica to have all writes that it has acknowledged, as that
      *     of a claim does
+     * @param isTakeover whether the sender is the key's sequencer, so that the replica answers only if it no longer is
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record GetReplicaRequest(
-            String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known, boolean isForMajority)
+            String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known, boolean isForMajority, boolean isTakeover)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */
         public GetReplicaRequest(String store, byte[] key) {
-            this(store, key, Optional.empty(), Optional.empty(), /* isForMajority= */ false);
+            this(store, key, Optional.empty(), Optional.empty(), /* isForMajority= */ false, /* isTakeover= */ false);
+        }
+
+        public static GetReplicaRequest takeover(String store, byte[] key) {
+            return new GetReplicaRequest(
+                    store, key, Optional.empty(), Optional.empty(), /* isForMajority= */ false, /* isTakeover= */ true);
         }
     }
 

@@ -195,7 +195,7 @@ class MessageCodecTest {
     private static List<Message> ofTurns() {
         return List.of(
                 forwarded(Attempt.FIRST, Sequencing.inTurn(new Ticket(-7, 1_000, 25_000_000))),
-                forwarded(Attempt.FIRST, Sequencing.WITHDRAWN),
+                GetReplicaRequest.takeover("carts", KEY),
                 forwarded(Attempt.RETRY_ELSEWHERE, Sequencing.after("b")),
                 CoordinatePutResponse.turnRefused(Optional.empty()),
                 CoordinatePutResponse.turnRefused(Optional.of(SET)));

@@ -24,10 +24,10 @@ final class ReadSamples {
 
     static List<Message> ofKeys() {
         return List.of(
-                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty(), false),
+                new GetReplicaRequest("carts", KEY, Optional.of(ID), empty(), false, false),
                 new GetReplicaResponse(SET, Optional.of(DOT), false, false),
                 new PollKeyRequest("carts", KEY, SEEN),
-                new GetReplicaRequest("carts", KEY, empty(), Optional.of(new Digest(1, 2)), false),
+                new GetReplicaRequest("carts", KEY, empty(), Optional.of(new Digest(1, 2)), false, false),
                 new GetReplicaResponse(VersionSet.EMPTY, empty(), true, false));
     }
 
@@ -40,7 +40,7 @@ final class ReadSamples {
 
     static List<Message> ofAClaim() {
         return List.of(
-                new GetReplicaRequest("names", KEY, empty(), empty(), /* isForMajority= */ true),
+                new GetReplicaRequest("names", KEY, empty(), empty(), /* isForMajority= */ true, false),
                 new GetReplicaResponse(SET, empty(), /* isKnown= */ false, /* isInDoubt= */ true));
     }
 }

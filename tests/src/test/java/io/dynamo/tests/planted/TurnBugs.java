@@ -19,13 +19,13 @@ final class TurnBugs {
                     .inProfile("calm"),
             named("a refused update keeps no turn")
                     .in("Sequencer", "turns.put(key, turn);", "")
-                    .failsTest("TurnsSimTest", "contendingNodes_getEqualShares_andShareWritesAmongTheirCalls"),
+                    .failsTest("TurnsSimTest", "slowFunction_getsItsTurn_besideFastOnes"),
             named("a refusal lacks a version that its caller has seen")
                     .in("Sequencer", "!write.isCaughtUp && !stored.context().covers(seen)", "false")
                     .failsTest("SequencerTest", "secondRun_seesAPut_thatOnlyTheFirstReadHasFound"),
             named("a new sequencer does not wait for the old one")
                     .in("Sequencer", "predecessor == null", "true")
-                    .failsTest("TurnsSimTest", "updates_takeTurns_whileTheirSequencerChanges"),
+                    .failsTest("TurnsSimTest", "updates_takeTurns_whileOneNodeStillTakesItselfForTheSequencer"),
             named("a batch creates a record out of turn")
                     .in("BatchWrite", "this.takesTurns = plan.takesTurn();", "this.takesTurns = false;")
                     .failsTest("TurnsSimTest", "putAllOfNewKeysBesideUpdates_comesBeforeOrAfterEach"));

@@ -1,5 +1,6 @@
 package io.dynamo.tests.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -8,6 +9,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.core.metrics.NodeStats.Stats;
+import io.dynamo.core.node.NodeCore;
 import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -326,12 +329,39 @@ class TurnsSimTest {
     }
 
     @Test
+    void updates_takeTurns_whileOneNodeStillTakesItselfForTheSequencer() {
+        start(3, MEMORY);
+        List<String> ofC = IntStream.range(0, 60)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> firstPrimary("c", key).equals("c"))
+                .toList();
+        cluster.slow("c", 20);
+        String joining = cluster.join();
+        Supplier<Optional<String>> moved = () -> ofC.stream()
+                .filter(key -> firstPrimary("b", key).equals(joining)
+                        && firstPrimary(joining, key).equals(joining))
+                .findFirst();
+        cluster.runUntil(() -> cluster.core(joining) != null && moved.get().isPresent(), LIMIT);
+        String key = moved.get().orElseThrow();
+        assertThat(firstPrimary("c", key)).isEqualTo("c");
+
+        assertOneChain(atOnce(List.of("b", "c"), 1, (node, _) -> pages(node)
+                .async()
+                .update(key, page -> new Page(page.version() + 1), Option.r(1))));
+    }
+
+    private String firstPrimary(String viewer, String key) {
+        NodeCore core = cluster.core(viewer);
+        int partition = core.services().storedKeyOf("Page", key.getBytes(UTF_8)).partition();
+        return core.routing().preferenceList(partition)[0].id();
+    }
+
+    @Test
     @Tag("deep")
     void updates_takeTurns_whileTheirSequencerChanges() {
         start(3, MEMORY);
         List<String> first = cluster.ids();
         List<String> keys = IntStream.range(0, 8).mapToObj(i -> "k" + i).toList();
-        cluster.members().enableChanges();
         String joining = cluster.join();
         BooleanSupplier isJoining = () ->
                 cluster.node(joining) == null || !cluster.node(joining).health().ready();
