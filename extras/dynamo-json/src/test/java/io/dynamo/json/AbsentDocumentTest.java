@@ -37,10 +37,7 @@ class AbsentDocumentTest {
     /** The ways in which a stored record loses its root while its key still has a value. */
     enum Loss {
         PUT_OF_AN_EMPTY_DOCUMENT(test -> test.documents.put(KEY, Document.EMPTY)),
-        DELETE_BESIDE_AN_EDIT(test -> test.notes.update(KEY, old -> {
-            test.documents.delete(KEY);
-            return new Note("edited");
-        })),
+        DELETE_BESIDE_AN_EDIT(test -> test.editBeside(KEY, () -> test.documents.delete(KEY))),
         TWO_CREATORS_DELETED_SEPARATELY(AbsentDocumentTest::deleteTwoCreators);
 
         final Consumer<AbsentDocumentTest> action;
@@ -63,13 +60,16 @@ class AbsentDocumentTest {
     @Test
     void update_thatLeavesNoRoot_isADelete() {
         notes.put(KEY, NOTE);
-        notes.update(KEY, old -> {
+        editBeside(KEY, () -> {
             documents.update(KEY, same -> Optional.of(Document.EMPTY));
             assertThat(documents.keys()).isEmpty();
-            return new Note("edited");
         });
 
         assertThat(notes.get(KEY)).isEmpty();
+    }
+
+    private void editBeside(String key, Runnable others) {
+        LateEdit.beside(others, cluster.node("a"), "notes", key, new Note(""), _ -> new Note("edited"));
     }
 
     private Document stamped(Document changed, int writer) {
@@ -105,10 +105,9 @@ class AbsentDocumentTest {
     @EnumSource
     void keys_onSettledReplicas_listOnlyWhatGetFinds(Loss loss) {
         notes.put(OTHER, NOTE);
-        notes.update(OTHER, old -> {
+        editBeside(OTHER, () -> {
             documents.delete(OTHER);
             documents.update(OTHER, none -> Optional.of(Document.EMPTY.set("/text", "\"again\"")));
-            return new Note("edited");
         });
         lose(loss);
         cluster.run(PAUSE);
@@ -122,15 +121,11 @@ class AbsentDocumentTest {
         for (int i = 0; i < 300; i++) {
             String key = "{g}" + i;
             notes.put(key, NOTE);
-            Runnable other = switch (i % 3) {
-                case 0 -> () -> documents.delete(key);
-                case 1 -> () -> documents.update(key, old -> old, Option.expiresAfter(PAUSE));
-                default -> () -> kept.add(key);
-            };
-            notes.update(key, old -> {
-                other.run();
-                return new Note("edited");
-            });
+            switch (i % 3) {
+                case 0 -> editBeside(key, () -> documents.delete(key));
+                case 1 -> documents.update(key, old -> old, Option.expiresAfter(PAUSE));
+                default -> kept.add(key);
+            }
         }
         cluster.run(PAUSE.multipliedBy(2));
 

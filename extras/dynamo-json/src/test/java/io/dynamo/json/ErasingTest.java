@@ -198,10 +198,7 @@ class ErasingTest {
     }
 
     private void updateBeside(Runnable other) {
-        profiles("a").update("k", old -> {
-            other.run();
-            return change(old);
-        });
+        LateEdit.beside(other, cluster.open("a"), "profiles", "k", NEW, ErasingTest::change);
     }
 
     private static Profile change(Profile old) {
