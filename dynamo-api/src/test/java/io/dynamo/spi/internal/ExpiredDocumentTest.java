@@ -21,7 +21,9 @@ class ExpiredDocumentTest {
 
     @Test
     void encoding_isStable_andHasNoNamesOrValues() {
-        assertThat(HexFormat.of().formatHex(metadata)).isEqualTo("78d00c050004fdbd0ffffffffff80280897a0242f000000000070280897a00020242f00000000007be8147c350f3f97f02c80100");
+        assertThat(HexFormat.of().formatHex(metadata))
+                .isEqualTo(
+                        "78d00c050004fdbd0ffffffffff80280897a0242f000000000070280897a00020242f00000000007be8147c350f3f97f02c80100");
         assertThat(new String(metadata, ISO_8859_1)).doesNotContain("secret");
     }
 

@@ -129,15 +129,17 @@ final class PurgeSteps {
     }
 
     private void search(int partition, TombstoneSearch search, CompletableFuture<Boolean> isPurged) {
-        var _ = core.read(partition, data -> search.next(data.tombstones(), data.expiring())).whenComplete((result, failure) -> {
-            if (failure != null) {
-                isPurged.completeExceptionally(failure);
-            } else if (result == TombstoneSearch.Result.MORE_PAGES) {
-                core.runtime().schedule(0, () -> search(partition, search, isPurged)); // lets requests run in between
-            } else {
-                isPurged.complete(result == TombstoneSearch.Result.NONE_LEFT);
-            }
-        });
+        var _ = core.read(partition, data -> search.next(data.tombstones(), data.expiring()))
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        isPurged.completeExceptionally(failure);
+                    } else if (result == TombstoneSearch.Result.MORE_PAGES) {
+                        core.runtime()
+                                .schedule(0, () -> search(partition, search, isPurged)); // lets requests run in between
+                    } else {
+                        isPurged.complete(result == TombstoneSearch.Result.NONE_LEFT);
+                    }
+                });
     }
 
     private CompletableFuture<Boolean> eraseFiles() {

@@ -217,7 +217,8 @@ final class NodeByteStore implements ByteStore {
         long nowMillis = services.clock().earliestMillis();
         VersionSet unexpired = node.leftovers().erase(store, generation, key, visible.asOf(nowMillis));
         // A key that is created again must not keep the expiry of an edit that has lost to a delete.
-        Observed observed = Observed.of(unexpired.hasValue() ? visible : unexpired, read.set().highestTimestamp(), nowMillis);
+        Observed observed = Observed.of(
+                unexpired.hasValue() ? visible : unexpired, read.set().highestTimestamp(), nowMillis);
         long expiryMillis = observed.endMillis();
         for (Version version : unexpired.distinctWrites()) {
             Slice value = version.content();
@@ -535,7 +536,9 @@ final class NodeByteStore implements ByteStore {
     /** Returns whether a get finds a listed key, whose documents may have lost their root to a delete. */
     private boolean exists(PartitionPage.Entry entry) {
         return !StoredDocuments.isAnyIn(entry.read().set())
-                || !siblings(openedGeneration, entry.key(), entry.read()).values().isEmpty();
+                || !siblings(openedGeneration, entry.key(), entry.read())
+                        .values()
+                        .isEmpty();
     }
 
     @Override

@@ -80,7 +80,8 @@ public final class LeftoverEraser {
                 .orElse(null);
         CausalContext seen = cleared != null
                 ? set.context()
-                : CausalContext.of(List.of(), leftovers.stream().map(Version::dot).toList());
+                : CausalContext.of(
+                        List.of(), leftovers.stream().map(Version::dot).toList());
         return new WriteCommand(
                 id,
                 seen,

@@ -39,7 +39,9 @@ public final class Leftovers {
      * Returns the history that a tombstone must keep if it replaces the whole record; empty if the key still has a value.
      */
     public static Optional<Document> history(VersionSet set, List<Version> leftovers) {
-        return leftovers.size() == values(set).size() ? TombstoneMetadata.mergedDocument(asRead(set)) : Optional.empty();
+        return leftovers.size() == values(set).size()
+                ? TombstoneMetadata.mergedDocument(asRead(set))
+                : Optional.empty();
     }
 
     private static List<Version> values(VersionSet set) {

@@ -61,7 +61,8 @@ public final class ExpiringValues implements CommitParticipant {
      * @throws StorageException if the queue cannot be read
      */
     boolean isAnyDue(int partition, long millis) {
-        return !queue.readDue(partition, millis, /* after= */ null, /* limit= */ 1).isEmpty();
+        return !queue.readDue(partition, millis, /* after= */ null, /* limit= */ 1)
+                .isEmpty();
     }
 
     private long dueMillis(StoredKey key, VersionSet set) {
@@ -82,7 +83,12 @@ public final class ExpiringValues implements CommitParticipant {
      * @throws StorageException if the queue cannot be read
      */
     @Nullable
-    Due drop(int partition, long nowMillis, @Nullable Due after, TimeSlice slice, BiConsumer<StoredKey, VersionSet> erase) {
+    Due drop(
+            int partition,
+            long nowMillis,
+            @Nullable Due after,
+            TimeSlice slice,
+            BiConsumer<StoredKey, VersionSet> erase) {
         Due last = null;
         for (Due due : queue.readDue(partition, nowMillis, after, PAGE)) {
             if (!slice.hasTime()) {

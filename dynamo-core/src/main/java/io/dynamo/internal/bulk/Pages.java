@@ -23,8 +23,7 @@ import java.util.stream.StreamSupport;
  * Reads a listing or a scan page by page. Each page carries the position of the next one, and has the whole timeout,
  * because the number of pages is unlimited.
  */
-public record Pages<T>(
-        StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source) {
+public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOptions options, Source<T> source) {
     private static final byte[] FIRST_PAGE = {};
 
     /** Requests one page. */
@@ -41,11 +40,7 @@ public record Pages<T>(
     public static Pages<Scanned> ofScan(StoreHandle<?> store, String prefix, Option... options) {
         RequestOptions given = RequestOptions.of(Verb.SCAN, options);
         return new Pages<>(
-                store,
-                Verb.SCAN,
-                prefix,
-                given,
-                (start, nanos) -> store.bytes().scan(prefix, start, given, nanos));
+                store, Verb.SCAN, prefix, given, (start, nanos) -> store.bytes().scan(prefix, start, given, nanos));
     }
 
     public <R> Operation<R> operation() {
@@ -81,11 +76,8 @@ public record Pages<T>(
                 read,
                 () -> Step.await(
                         source.page(start, read.timeoutNanos),
-                        page -> new Step.Done<>(new Page<>(
-                                page.items().stream()
-                                        .map(convert)
-                                        .toList(),
-                                page.next()))));
+                        page -> new Step.Done<>(
+                                new Page<>(page.items().stream().map(convert).toList(), page.next()))));
     }
 
     /** Collects the first items, in the steps of one operation. */
@@ -95,10 +87,7 @@ public record Pages<T>(
 
     private <E> Step<List<E>> collect(byte[] start, long timeoutNanos, int limit, Function<T, E> convert, List<E> all) {
         return Step.await(source.page(start, timeoutNanos), page -> {
-            page.items().stream()
-                    .limit(limit - all.size())
-                    .map(convert)
-                    .forEach(all::add);
+            page.items().stream().limit(limit - all.size()).map(convert).forEach(all::add);
             return isLast(page) || all.size() == limit
                     ? new Step.Done<>(all)
                     : collect(page.next(), timeoutNanos, limit, convert, all);

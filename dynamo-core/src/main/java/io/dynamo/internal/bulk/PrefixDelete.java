@@ -53,10 +53,7 @@ public final class PrefixDelete {
     private long keys;
 
     private PrefixDelete(
-            StoreWriter<?> writer,
-            Supplier<CompletionStage<ClusterStatus>> status,
-            String prefix,
-            Option... given) {
+            StoreWriter<?> writer, Supplier<CompletionStage<ClusterStatus>> status, String prefix, Option... given) {
         this.writer = writer;
         this.store = writer.store;
         this.status = status;
@@ -161,11 +158,7 @@ public final class PrefixDelete {
         Optional.ofNullable(options.r()).map(Option::r).ifPresent(read::add);
         RequestOptions scan = RequestOptions.of(Verb.SCAN, read.toArray(Option[]::new));
         return new Pages<>(
-                store,
-                Verb.SCAN,
-                prefix,
-                scan,
-                (start, nanos) -> store.bytes().scan(prefix, start, scan, nanos));
+                store, Verb.SCAN, prefix, scan, (start, nanos) -> store.bytes().scan(prefix, start, scan, nanos));
     }
 
     /** Returns the membership, unless all copies of an acknowledged write may be out of reach. */

@@ -76,14 +76,11 @@ final class WatchLoop {
             watches.loopCount++;
             add(watch);
         }
-        Siblings first = ((TypedReadResult<?>)
-                        store.read(key, reader.options()).block())
-                .read;
+        Siblings first = ((TypedReadResult<?>) store.read(key, reader.options()).block()).read;
         if (!watches.storesWithSessions.contains(store)) {
             // A watch needs session tokens, which a store that truncates its vector clocks refuses. Only the nodes know
             // that setting, so a trial read with a token makes the watch fail now.
-            store.read(key, reader.options(Option.session(first.context())))
-                    .block();
+            store.read(key, reader.options(Option.session(first.context()))).block();
             watches.storesWithSessions.add(store);
         }
         offeredHash = KeyReader.hash(first);

@@ -59,7 +59,8 @@ class LeftoversTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void editThatIsStillStored_isShownNowhere_andErasedByARead(boolean isCreatedAgain) {
-        try (TestCluster cluster = TestCluster.of(3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "off")) {
+        try (TestCluster cluster =
+                TestCluster.of(3, "anti-entropy.interval", "1d", "tombstones.purge-interval", "off")) {
             deleteBesideAnEdit(cluster, isCreatedAgain);
             assertThat(NODES).allMatch(node -> stored(cluster, node).contains(SECRET));
 
@@ -115,7 +116,8 @@ class LeftoversTest {
     }
 
     private static String text(Siblings read) {
-        return text(Stream.concat(read.values().stream().map(ByteStore.Sibling::value), read.tombstoneMetadata().stream()));
+        return text(
+                Stream.concat(read.values().stream().map(ByteStore.Sibling::value), read.tombstoneMetadata().stream()));
     }
 
     private static String text(Stream<byte[]> values) {

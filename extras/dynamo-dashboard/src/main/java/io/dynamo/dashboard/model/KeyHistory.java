@@ -128,7 +128,9 @@ public final class KeyHistory {
             Version known = versions.get(dot(reported.writtenBy()));
             if (known != null && known.text() == null && heads.contains(known.id())) {
                 update(known, currentContent(known.withContent(content(reported)), nowMillis), changed);
-            } else if (known != null && reported.value().isEmpty() && content(reported).absence() == Absence.DELETED) {
+            } else if (known != null
+                    && reported.value().isEmpty()
+                    && content(reported).absence() == Absence.DELETED) {
                 update(known, content(reported), changed);
             }
         }
