@@ -5,6 +5,7 @@ import io.dynamo.api.document.Slot.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -38,11 +39,12 @@ final class ConcurrentCalls {
     }
 
     private static boolean mayConflict(Tree tree, Tree other) {
+        boolean hasRemovals = !RemovalTimes.cells(other).isEmpty();
         return LostEdits.missesRemovals(tree, other)
                 || LostEdits.isDeleted(tree, other)
                 || CompactedSums.applies(tree, other)
                 || LastCall.PUT.in(other).stream()
-                        .anyMatch(put -> LastCall.hasDetails(put) && !tree.hasSeen(put.dot()));
+                        .anyMatch(put -> LastCall.hasDetails(put) && (hasRemovals || !tree.hasSeen(put.dot())));
     }
 
     /** Returns the siblings in the same order. Those without a root stay as they are. */
@@ -60,10 +62,13 @@ final class ConcurrentCalls {
                 trees.set(i, result);
             }
         }
-        List<Tree> afterPuts =
-                trees.stream().map(tree -> afterPuts(tree, alive)).toList();
-        return afterPuts.stream()
-                .map(tree -> afterDeletes(afterRemovals(tree, afterPuts), siblings))
+        List<Tree> afterPuts = LostEdits.keepShared(siblings, trees).stream()
+                .map(tree -> afterPuts(tree, alive))
+                .toList();
+        List<Tree> afterRemovals =
+                afterPuts.stream().map(tree -> afterRemovals(tree, afterPuts)).toList();
+        return keepFields(LostEdits.keepShared(afterPuts, afterRemovals)).stream()
+                .map(tree -> afterDeletes(tree, siblings))
                 .toList();
     }
 
@@ -122,6 +127,48 @@ final class ConcurrentCalls {
         Tree result = tree.copy();
         removing.forEach(other -> LostEdits.dropNested(tree, edited, other, result));
         return ifChanged(result, tree);
+    }
+
+    /**
+     * One sibling may have an edit that has replaced a field's cell, while another has dropped that edit with its record
+     * and got the cell back from a put. The merge would then drop both, and leave the record without the field.
+     */
+    private static List<Tree> keepFields(List<Tree> siblings) {
+        List<Tree> present =
+                siblings.stream().filter(tree -> tree.isPresent("")).toList();
+        Set<String> contested = new TreeSet<>();
+        for (Tree tree : present) {
+            tree.slots.below("").stream()
+                    .filter(slot -> !slot.cells()
+                            .equals(present.getFirst().slots.get(slot.path()).cells()))
+                    .forEach(slot -> contested.add(slot.path()));
+        }
+        contested.remove(LastCall.PATH);
+        return siblings.stream()
+                .map(tree -> keepFields(tree, present, contested))
+                .toList();
+    }
+
+    private static Tree keepFields(Tree tree, List<Tree> siblings, Set<String> paths) {
+        Tree result = tree.copy();
+        for (String path : paths) {
+            Slot ours = tree.slots.get(path);
+            for (Tree other : siblings) {
+                Slot theirs = other.slots.get(path);
+                if (isReplaced(ours, other, theirs) && isReplaced(theirs, tree, ours)) {
+                    theirs.cells()
+                            .forEach(cell ->
+                                    result.slots.put(result.slots.get(path).plus(cell)));
+                }
+            }
+        }
+        return ifChanged(result, tree);
+    }
+
+    private static boolean isReplaced(Slot slot, Tree other, Slot theirs) {
+        return !slot.cells().isEmpty()
+                && slot.cells().stream()
+                        .allMatch(cell -> other.hasSeen(cell.dot()) && theirs.cellOf(cell.dot()) == null);
     }
 
     /** Deletes whose reads were compacted differently have amounts that cannot be compared. */

@@ -20,6 +20,9 @@ record Deduction(long actor, long pathHash, long counter, long total, Dot dot) {
     /** The pseudo-actor that owns the base of every sum. No real actor has this id. */
     static final long BASE = 0;
 
+    /** Multiplying by this number makes the top bits of a hash depend on all others. */
+    static final long FIBONACCI = 0x9E3779B97F4A7C15L;
+
     static final Comparator<Deduction> ORDER = Comparator.comparingLong(Deduction::actor)
             .thenComparingLong(Deduction::pathHash)
             .thenComparingLong(Deduction::counter)

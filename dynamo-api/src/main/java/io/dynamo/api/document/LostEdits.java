@@ -70,6 +70,34 @@ final class LostEdits {
         }
     }
 
+    /**
+     * Returns the siblings after their edits were dropped, but with the entries that another sibling still has. There
+     * they belong to a record that lives on, from which the merge would remove them.
+     */
+    static List<Tree> keepShared(List<Tree> before, List<Tree> after) {
+        List<Tree> results = new ArrayList<>(after);
+        for (int i = 0; i < after.size(); i++) {
+            if (after.get(i) != before.get(i)) {
+                Tree result = after.get(i).copy();
+                for (String path : after.get(i).slots.changes.keySet()) {
+                    result.slots.put(shared(before.get(i).slots.get(path), after));
+                }
+                results.set(i, result);
+            }
+        }
+        return results;
+    }
+
+    private static Slot shared(Slot slot, List<Tree> siblings) {
+        List<Slot> all =
+                siblings.stream().map(tree -> tree.slots.get(slot.path())).toList();
+        List<Cell> cells = new ArrayList<>(slot.cells());
+        cells.removeIf(cell -> all.stream().allMatch(other -> other.cellOf(cell.dot()) == null));
+        List<Share> shares = new ArrayList<>(slot.shares());
+        shares.removeIf(share -> all.stream().allMatch(other -> other.shareOf(share.actor()) == null));
+        return new Slot(slot.path(), cells, slot.base(), shares);
+    }
+
     /** A renewal keeps the rank of the cell that it replaces. */
     private static boolean isGone(String path, Tree tree, Tree other) {
         List<Cell> ours = tree.slots.get(path).cells();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * that were merged into its document afterwards.
  */
 final class Put {
-    /** Subtracted from the rank of a cell that has lost to a put. It then ranks below every default. */
+    /** A cell that has lost to a put ranks below every default, and the later that put is, the lower. */
     private static final long DEMOTION = 1L << 60;
 
     private static final int RADIX = 36;
@@ -75,7 +75,7 @@ final class Put {
     }
 
     private static String name(long actor) {
-        return Long.toString((actor ^ actor << Integer.SIZE) >>> ACTOR_SHIFT, RADIX);
+        return Long.toString((actor * Deduction.FIBONACCI) >>> ACTOR_SHIFT, RADIX);
     }
 
     /** Returns the value of a slot plus its sum; null if it has neither, or if the value is not a whole number. */
@@ -96,15 +96,28 @@ final class Put {
         boolean hasLaterRemoval = removals.latest() >= call.rank();
         for (Slot slot : tree.slots.below("")) {
             String path = slot.path();
-            Slot theirs = result.slots.get(path);
-            if (path.equals(LastCall.PATH) || !isDecided.test(path) || !hasAnyOf(slot)) {
+            if (path.equals(LastCall.PATH)
+                    || !isDecided.test(path)
+                    || (hasLaterRemoval && removals.upperBound(path) >= call.rank())) {
                 continue;
             }
-            if (!hasLaterRemoval || removals.upperBound(path) < call.rank()) {
-                if (!theirs.cells().equals(slot.cells())) {
+            if (!sibling.isPresent(path)) {
+                restoreLaterEdits(slot, sibling, result);
+            }
+            if (slot.cells().stream().anyMatch(this::has)) {
+                if (!result.slots.get(path).cells().equals(slot.cells())) {
                     restore(slot, sibling, result);
                 }
                 undoMove(path, result);
+            }
+        }
+    }
+
+    /** The sibling may have dropped a later edit with its record. That edit has replaced the put's cell. */
+    private void restoreLaterEdits(Slot slot, Tree sibling, Tree result) {
+        for (Cell cell : slot.cells()) {
+            if (cell.rank() > call.rank() && sibling.hasSeen(cell.dot())) {
+                result.slots.put(result.slots.get(slot.path()).plus(cell));
             }
         }
     }
@@ -136,23 +149,28 @@ final class Put {
         return cell.rank() < 0 && !isDemoted(cell) && IS_INTEGER.test(cell.value());
     }
 
-    private void restore(Slot kept, Tree sibling, Tree result) {
-        Slot theirs = result.slots.get(kept.path());
-        List<Cell> cells = new ArrayList<>();
-        for (Cell cell : theirs.cells()) {
-            boolean differs = !cell.value().equals(kept.value()) && !has(cell);
-            if (differs && isLater(cell, kept.path(), sibling)) {
-                return;
-            }
-            cells.add(differs && !isDemoted(cell) ? new Cell(cell.dot(), cell.rank() - DEMOTION, cell.value()) : cell);
+    private void restore(Slot slot, Tree sibling, Tree result) {
+        List<Cell> kept = slot.cells().stream().filter(this::has).toList();
+        String value = kept.getLast().value();
+        if (sibling.slots.get(slot.path()).cells().stream()
+                .anyMatch(cell -> !cell.value().equals(value) && !has(cell) && isLater(cell, slot.path(), sibling))) {
+            return;
         }
-        for (Cell cell : kept.cells()) {
-            if (has(cell) && sibling.hasSeen(cell.dot()) && theirs.cellOf(cell.dot()) == null) {
-                cells.add(cell);
-            }
+        Slot theirs = result.slots.get(slot.path());
+        for (Cell cell : kept) {
+            theirs = sibling.hasSeen(cell.dot()) ? theirs.plus(cell) : theirs;
         }
-        cells.sort(Cell.ORDER);
-        result.slots.put(theirs.with(cells));
+        result.slots.put(theirs.with(demoteOthers(theirs.cells(), value, call.rank())));
+    }
+
+    /** Returns the cells in order, with the earlier ones that differ from the value of a put below the rest. */
+    static List<Cell> demoteOthers(List<Cell> cells, String value, long putMillis) {
+        return cells.stream()
+                .map(cell -> cell.value().equals(value) || cell.rank() > putMillis
+                        ? cell
+                        : new Cell(cell.dot(), Math.min(cell.rank(), -DEMOTION - putMillis), cell.value()))
+                .sorted(Cell.ORDER)
+                .toList();
     }
 
     static boolean isDemoted(Cell cell) {
@@ -184,10 +202,6 @@ final class Put {
                 result.slots.put(moved.with(cells));
             }
         }
-    }
-
-    private boolean hasAnyOf(Slot slot) {
-        return slot.cells().stream().anyMatch(this::has);
     }
 
     /** Returns whether the put has written or read a cell. */

@@ -26,7 +26,6 @@ final class RemovalTimes {
     private static final int HASH_CHARS = 3;
     private static final int CHAR_BITS = 5;
     private static final int RADIX = 1 << CHAR_BITS;
-    private static final long FIBONACCI = 0x9E3779B97F4A7C15L;
 
     private final NavigableMap<String, Long> millisByKey = new TreeMap<>();
 
@@ -149,7 +148,7 @@ final class RemovalTimes {
     }
 
     private static String hash(String path) {
-        long bits = (Deduction.hash(path) * FIBONACCI) >>> (Long.SIZE - HASH_CHARS * CHAR_BITS);
+        long bits = (Deduction.hash(path) * Deduction.FIBONACCI) >>> (Long.SIZE - HASH_CHARS * CHAR_BITS);
         // The extra bit keeps the leading zeros.
         return Long.toString(bits | 1L << (HASH_CHARS * CHAR_BITS), RADIX).substring(1);
     }

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li><b>Deleting a record wins over editing it.</b> This also applies to removing a nested record. Between a
- *       delete and a {@link #put}, the later call wins.
+ *       delete and a {@link #put}, the later call wins. A record that is created again inherits nothing.
  *   <li><b>A collection keeps concurrent additions</b>, even if it is emptied, or removed from its map.
  *   <li><b>{@link #update} stores what the function did, and {@link #put} stores a state.</b> Each insert and each
  *       increment of a {@link Sum} in an update counts, whereas any number of equal puts count once.
@@ -197,8 +197,8 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Stores a record. Only the parts that differ from the stored record are written, and fields that this class does
-     * not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
+     * Stores a record. It decides all its fields and elements, even against earlier changes that it has not seen; only
+     * added elements and increments survive. Fields that this class does not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
      * concurrent update adds to it. A put wins over an earlier delete that it has not seen. It writes nothing if no
      * field differs, unless its read may have missed such a delete.
      *

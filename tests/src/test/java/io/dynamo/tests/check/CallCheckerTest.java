@@ -347,6 +347,16 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertViolations("BACK", "BACK");
     }
 
+    @Test
+    void editOfADeletedRecord_thatANewRecordInherits_isFound() {
+        createRecord();
+        call(SLOPPY, 0).writes(12, 0).returned(record(5));
+        delete();
+        call(MAJORITY, 0).writes(48, 0).returned(record(16));
+        call(CONVERGED, 0).returned(record(20));
+        assertViolations("I5", "I5");
+    }
+
     /** Begins the history again, with the update that creates a record. */
     private void createRecord() {
         checker = new CallChecker("k", true, this, exemptions);

@@ -23,6 +23,11 @@ final class RecordBugs {
                     .in("LastCall", "put.rank() > deleteMillis", "false")
                     .breaks("I1")
                     .inProfile("healing"),
+            named("a record that is created again inherits an edit of the deleted one")
+                    .in("ConcurrentCalls", "if (deleting.isEmpty()) {", "if (true) {")
+                    .breaks("I5")
+                    .inProfile("healing")
+                    .failsTest("RecordRulesTest", "editBesideADelete_staysOutOfANewRecord"),
             named("an add to a counter loses to a delete")
                     .in("mapping/Edit", "CounterRecord.class.isAssignableFrom(type) || ", "")
                     .breaks("I1", "I6")

@@ -36,6 +36,16 @@ class RecordRulesTest {
     }
 
     @Test
+    void editBesideADelete_staysOutOfANewRecord() {
+        Runnable createAgain = () -> {
+            shops("b").delete("k");
+            update("b", shelf(1));
+        };
+
+        assertThat(merge(EMPTY, () -> update("a", RATED), createAgain)).contains(shelf(1));
+    }
+
+    @Test
     void addBesideADelete_staysInACounter() {
         counters("a").add("k", 1, Option.w(3));
 
