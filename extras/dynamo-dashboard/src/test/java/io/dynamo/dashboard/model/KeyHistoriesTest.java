@@ -60,6 +60,17 @@ class KeyHistoriesTest {
     }
 
     @Test
+    void editThatHasLostToADelete_isDiscarded() {
+        LocalRecord edit = expiring(10, /* isOverruled= */ false);
+        report(operators, "a", edit);
+        LocalVersion hidden = new LocalVersion(edit.clock().getFirst(), Instant.EPOCH, Optional.empty());
+
+        report(operators, "a", new LocalRecord("data", "k", List.of(hidden), edit.clock(), List.of(), List.of()));
+
+        assertThat(onlyContent()).isEqualTo(Content.absent(Absence.DELETED));
+    }
+
+    @Test
     void keyThatHasVanished_keepsNoValueForAnUnreachableNode() {
         report(operators, "a", record("0"));
         report(operators, "down", record("0"));
