@@ -21,6 +21,8 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -36,6 +38,7 @@ import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
 import io.dynamo.core.wire.Sequencing;
 import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.internal.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +49,7 @@ import java.util.Optional;
  */
 final class ReplicaCodec {
 
-    // In these four lists, the index of a constant is its number in the protocol: append, never reorder.
+    // In these five lists, the index of a constant is its number in the protocol: append, never reorder.
     private static final List<ReplicaAnswer.Status> STATUSES = List.of(
             ReplicaAnswer.Status.ACKNOWLEDGED,
             ReplicaAnswer.Status.HINTED,
@@ -59,6 +62,7 @@ final class ReplicaCodec {
     private static final List<ScanRequest.Detail> DETAILS = List.of(ScanRequest.Detail.values());
     private static final List<Rejection.Reason> REASONS = List.of(Rejection.Reason.values());
     private static final List<CoordinatePutResponse.Failure> FAILURES = List.of(CoordinatePutResponse.Failure.values());
+    private static final List<Fate> FATES = List.of(Fate.STORED, Fate.NOT_APPLIED, Fate.UNKNOWN);
 
     private static final int HINT_TARGETS_MAX = 50;
 
@@ -184,6 +188,21 @@ final class ReplicaCodec {
                             dot(in.getDot()),
                             in.getTimestamp(),
                             optionalSet(in.getCurrent()))),
+            Row.of(
+                    MessageCase.COORDINATE_BATCH,
+                    CoordinateBatchRequest.class,
+                    (out, batch) -> out.setCoordinateBatch(Wire.CoordinateBatchRequest.newBuilder()
+                            .addAllPuts(map(batch.puts(), put -> encode(put).build()))),
+                    Wire.Envelope::getCoordinateBatch,
+                    in -> new CoordinateBatchRequest(map(in.getPutsList(), put -> decode(put)))),
+            Row.of(
+                    MessageCase.COORDINATE_BATCH_RESPONSE,
+                    CoordinateBatchResponse.class,
+                    (out, batch) -> out.setCoordinateBatchResponse(
+                            Wire.CoordinateBatchResponse.newBuilder().addAllFates(map(batch.fates(), FATES::indexOf))),
+                    Wire.Envelope::getCoordinateBatchResponse,
+                    in -> new CoordinateBatchResponse(
+                            map(in.getFatesList(), number -> byNumber(FATES, number, Fate.UNKNOWN)))),
             Row.of(
                     MessageCase.SCAN,
                     ScanRequest.class,

@@ -206,7 +206,7 @@ final class ForwardRequest extends CoordinatedRequest {
                         store.name(),
                         key.key(),
                         command.withAttempt(attempt()),
-                        new CoordinatePutRequest.Acks(plan.w(), plan.pw(), plan.durable(), plan.awaitsAll()),
+                        plan.acks(),
                         sequencing));
         if (sent) {
             sendsToCurrent++;

@@ -1,15 +1,18 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.ring.StoredKey;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the {@link Sequencer} of a key: the first healthy primary of this node's region (Dynamo §5). Nodes that agree
  * on who is up choose the same one, without a message.
  */
-final class SequencerSelection {
+public final class SequencerSelection {
 
     /** An update goes on without a nearby sequencer that has answered nothing for this long. */
     static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
@@ -18,7 +21,13 @@ final class SequencerSelection {
 
     /** Returns the sequencer; that of another region if this one has no healthy primary, and null if none has. */
     static @Nullable Peer of(Coordinator coordinator, StoredKey key) {
-        return first(coordinator, PreferenceList.of(coordinator.routing(), key.store(), key.partition()));
+        return first(PreferenceList.of(coordinator.routing(), key.store(), key.partition()), coordinator::storageOf);
+    }
+
+    /** Returns {@link #responsive} on any thread, without regard to this node's own storage. */
+    public static @Nullable Peer likely(RoutingTable routing, StoredKey key, long nowNanos) {
+        Peer chosen = first(PreferenceList.of(routing, key.store(), key.partition()), Peer::storage);
+        return chosen != null && silenceLeftNanos(chosen, nowNanos) > 0 ? chosen : null;
     }
 
     /** Returns the sequencer, unless it has stopped answering. */
@@ -29,7 +38,7 @@ final class SequencerSelection {
     /** Returns the other node that is, or was, the sequencer in another phase of a membership change; normally null. */
     static @Nullable Peer otherSideOfMove(Coordinator coordinator, StoredKey key) {
         PreferenceList moving = PreferenceList.moving(coordinator.routing(), key.store(), key.partition());
-        Peer other = moving == null ? null : ifResponsive(coordinator, first(coordinator, moving));
+        Peer other = moving == null ? null : ifResponsive(coordinator, first(moving, coordinator::storageOf));
         return other == null || other.isSelf() ? null : other;
     }
 
@@ -44,11 +53,11 @@ final class SequencerSelection {
         return peer != null && silenceLeftNanos(peer, coordinator.runtime().nanoTime()) > 0 ? peer : null;
     }
 
-    private static @Nullable Peer first(Coordinator coordinator, PreferenceList list) {
+    private static @Nullable Peer first(PreferenceList list, Function<Peer, StorageState> storage) {
         Peer distant = null;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             Peer peer = list.peers()[rank];
-            if (peer.isUp() && !coordinator.storageOf(peer).rejectsNewData()) {
+            if (peer.isUp() && !storage.apply(peer).rejectsNewData()) {
                 if (peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS) {
                     return peer;
                 }

@@ -1,6 +1,10 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.peer.Caller;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest.Acks;
 import io.dynamo.core.wire.Sequencing;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Holds the resolved options of a write (Dynamo §4.5).
@@ -25,6 +29,24 @@ public record WritePlan(
     /** Creates the plan of a write that no client has sent to this node. */
     public WritePlan(int w, int pw, int durable, long timeoutNanos, boolean trace) {
         this(w, pw, durable, /* awaitsAll= */ false, timeoutNanos, trace, /* isForClient= */ false, Sequencing.NONE);
+    }
+
+    /** Returns the plan of a write that another node has forwarded. */
+    public static WritePlan of(CoordinatePutRequest request, Caller caller) {
+        Acks acks = request.quorum();
+        return new WritePlan(
+                acks.w(),
+                acks.pw(),
+                acks.durable(),
+                acks.awaitsAll(),
+                TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
+                /* trace= */ false,
+                /* isForClient= */ false,
+                request.sequencing());
+    }
+
+    Acks acks() {
+        return new Acks(w, pw, durable, awaitsAll);
     }
 
     /** Returns the same plan with the time that is left. */

@@ -466,9 +466,10 @@ final class NodeByteStore implements ByteStore {
             commands.add(Map.entry(place.apply(key), command(generation, key, put.write(), options)));
         }
         services.stores().ensureDefined(store, expectedMode);
-        return node.batches()
-                .write(store, generation, commands, plan)
-                .thenApply(fates -> observers.onBatchWrite(store, puts, fates));
+        CompletableFuture<List<Fate>> written = options.ticket() == null
+                ? node.batches().write(store, generation, commands, plan)
+                : node.batchesInTurn().write(store, generation, commands, plan);
+        return written.thenApply(fates -> observers.onBatchWrite(store, puts, fates));
     }
 
     /** Refuses a value that is too large, and a caller's {@link WriteId} whose time is out of range. */

@@ -59,7 +59,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -361,15 +360,7 @@ final class ReplicaRequestHandler {
         WriteCommand write = request.write();
         WriteCommand command =
                 !write.isRetry() && maybeApplied.containsKey(caller.id()) ? write.withAttempt(Attempt.RETRY) : write;
-        WritePlan plan = new WritePlan(
-                request.quorum().w(),
-                request.quorum().pw(),
-                request.quorum().durable(),
-                request.quorum().awaitsAll(),
-                TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros()),
-                /* trace= */ false,
-                /* isForClient= */ false,
-                request.sequencing());
+        WritePlan plan = WritePlan.of(request, caller);
         CompletableFuture<CoordinatedWrite> result = new CompletableFuture<>();
         if (!coordinator.putForwarded(services.policy(request.store()), key, command, plan, result)) {
             recordAndReply(

@@ -10,6 +10,7 @@ import io.dynamo.core.versioning.Incarnation;
 import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.Rejection;
@@ -86,7 +87,9 @@ final class RequestFilter {
     }
 
     private static long valueBytes(Message.Request request) {
-        if (request instanceof CoordinatePutRequest put) {
+        if (request instanceof CoordinateBatchRequest batch) {
+            return batch.puts().stream().mapToLong(RequestFilter::valueBytes).sum();
+        } else if (request instanceof CoordinatePutRequest put) {
             return put.write().value() == null ? 0 : put.write().value().length;
         }
         return request instanceof PutReplicaRequest put ? put.set().encodedBytes() : 0;

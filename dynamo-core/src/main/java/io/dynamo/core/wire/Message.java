@@ -26,6 +26,7 @@ public sealed interface Message {
                     ReplicaProtocol.PollKeyRequest,
                     ReplicaProtocol.PollGroupRequest,
                     ReplicaProtocol.PutReplicaRequest,
+                    ReplicaProtocol.CoordinateBatchRequest,
                     ReplicaProtocol.CoordinatePutRequest,
                     MerkleProtocol.CompareRecordRequest {
         String store();
@@ -59,6 +60,7 @@ public sealed interface Message {
                     ReplicaProtocol.GroupChangesResponse,
                     ReplicaProtocol.PutReplicaResponse,
                     ReplicaProtocol.BatchReplicaResponse,
+                    ReplicaProtocol.CoordinateBatchResponse,
                     ReplicaProtocol.CoordinatePutResponse,
                     ReplicaProtocol.ScanResponse,
                     ReplicaProtocol.Rejection,

@@ -8,6 +8,7 @@ import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import java.util.List;
 import java.util.Optional;
 
@@ -126,6 +127,36 @@ public final class ReplicaProtocol {
      *     under one request id, and this flag distinguishes the two responses
      */
     public record PutReplicaResponse(boolean isHint) implements Message.Response {}
+
+    /**
+     * Forwards the puts of a batch to their sequencer. They have the same store and quorum, and none is a retry.
+     * The key of the first one selects the lane that receives them.
+     */
+    public record CoordinateBatchRequest(List<CoordinatePutRequest> puts) implements Message.KeyRequest {
+        public CoordinateBatchRequest {
+            puts = List.copyOf(puts);
+            if (puts.isEmpty() || puts.stream().anyMatch(put -> put.write().value() == null)) {
+                throw new IllegalArgumentException("a batch without puts, or with a delete");
+            }
+        }
+
+        @Override
+        public String store() {
+            return puts.getFirst().store();
+        }
+
+        @Override
+        public byte[] key() {
+            return puts.getFirst().key();
+        }
+    }
+
+    /** Answers a forwarded batch, with one element per put. */
+    public record CoordinateBatchResponse(List<Fate> fates) implements Message.Response {
+        public CoordinateBatchResponse {
+            fates = List.copyOf(fates);
+        }
+    }
 
     /**
      * Reads or writes several keys at one of their primaries.

@@ -57,6 +57,8 @@ import io.dynamo.core.wire.PurgeProtocol.PurgeRequest;
 import io.dynamo.core.wire.PurgeProtocol.PurgeResponse;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -74,6 +76,7 @@ import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.NodeStatus;
 import io.dynamo.spi.Address;
 import io.dynamo.spi.internal.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.testsupport.Golden;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -197,11 +200,13 @@ class MessageCodecTest {
                 forwarded(Attempt.FIRST, Sequencing.inTurn(new Ticket(-7, 1_000, 25_000_000))),
                 GetReplicaRequest.takeover("carts", KEY),
                 forwarded(Attempt.RETRY_ELSEWHERE, Sequencing.after("b")),
+                new CoordinateBatchRequest(List.of(forwarded(Attempt.FIRST, Sequencing.inTurn(Ticket.WITHOUT_WAIT)))),
+                new CoordinateBatchResponse(List.of(Fate.values())),
                 CoordinatePutResponse.turnRefused(Optional.empty()),
                 CoordinatePutResponse.turnRefused(Optional.of(SET)));
     }
 
-    private static Message forwarded(Attempt earlier, Sequencing sequencing) {
+    private static CoordinatePutRequest forwarded(Attempt earlier, Sequencing sequencing) {
         byte[] value = earlier == Attempt.RETRY ? null : new byte[] {4};
         WriteCommand write = new WriteCommand(
                 ID, SEEN, value == null, 76, value, Expiry.NEVER, earlier, false, 0, null, Lifetime.UNKNOWN, 0);

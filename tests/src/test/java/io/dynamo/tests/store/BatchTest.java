@@ -21,6 +21,8 @@ import io.dynamo.core.wire.MerkleProtocol.CompareTreesRequest;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.internal.operation.StoreHandle;
@@ -71,14 +73,6 @@ class BatchTest {
 
     private static <V> Stream<Map.Entry<String, V>> entries(int count, V value) {
         return IntStream.range(0, count).mapToObj(i -> Map.entry("k" + i, value));
-    }
-
-    /** A node creates records in a batch only if it orders their updates. */
-    private Stream<Map.Entry<String, Account>> sequencedByA(int count, Account value) {
-        return entries(10 * count, value)
-                .filter(entry ->
-                        cluster.preferenceList(entry.getKey()).getFirst().equals("a"))
-                .limit(count);
     }
 
     static boolean isBatchWrite(Sent sent) {
@@ -496,13 +490,25 @@ class BatchTest {
     @Test
     void importOfRecords_isBatched_andDoublesNoSumWhenItIsRepeated() {
         cluster.network.lose(sent -> isBatchWrite(sent) && sent.to().equals("c"));
-        accounts("a").putAll(sequencedByA(20, new Account("x", 100)));
-        assertThat(cluster.network.sent(Message.KeyRequest.class)).isEmpty();
+        accounts("a").putAll(entries(20, new Account("x", 100)));
+        assertThat(cluster.network.sent(Message.KeyRequest.class))
+                .isNotEmpty()
+                .allMatch(sent -> sent.is(CoordinateBatchRequest.class));
 
-        assertThat(accounts("c").putAll(sequencedByA(20, new Account("y", 100))))
+        assertThat(accounts("c").putAll(entries(20, new Account("y", 100))))
                 .isEqualTo(20);
 
         assertThat(accounts("b").scan("").map(Map.Entry::getValue)).hasSize(20).containsOnly(new Account("y", 100));
+    }
+
+    @Test
+    void importOfRecords_whoseSequencerDoesNotAnswer_storesEachOnce() {
+        cluster.network.lose(sent -> sent.is(CoordinateBatchResponse.class)
+                || (sent.is(CoordinateBatchRequest.class) && sent.to().equals("b")));
+
+        assertThat(accounts("a").putAll(entries(20, new Account("x", 100)))).isEqualTo(20);
+
+        assertThat(accounts("b").scan("").map(Map.Entry::getValue)).hasSize(20).containsOnly(new Account("x", 100));
     }
 
     @Test
@@ -551,7 +557,7 @@ class BatchTest {
     void unconfirmedRecord_isNotCountedAgain_byAQueuedPut() {
         cluster.network.lose(sent -> isBatchWrite(sent) || sent.is(PutReplicaRequest.class));
         String key = cluster.keyOn("a", 1);
-        var load = accounts("a").async().putAll(sequencedByA(1, new Account("x", 100)));
+        var load = accounts("a").async().putAll(Stream.of(Map.entry(key, new Account("x", 100))));
         cluster.time.run(Duration.ofMillis(400));
         var queued = accounts("a").async().put(key, new Account("y", 100));
         cluster.time.run(Duration.ofMillis(300));
