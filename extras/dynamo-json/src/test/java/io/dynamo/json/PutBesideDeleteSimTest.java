@@ -109,10 +109,8 @@ class PutBesideDeleteSimTest {
 
     private void deleteBesideAnEdit() {
         Records<Profile> other = Records.open(cluster.node(nodes.get(1)), "profiles", NEW);
-        large.update(KEY, old -> {
-            other.delete(KEY);
-            return old.in("Rome");
-        });
+        LateEdit.beside(
+                () -> other.delete(KEY), cluster.node(nodes.get(0)), "profiles", KEY, NEW, old -> old.in("Rome"));
     }
 
     private void runAndHeal(Runnable... calls) {
