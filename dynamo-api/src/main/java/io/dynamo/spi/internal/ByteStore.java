@@ -132,6 +132,9 @@ public interface ByteStore {
      */
     CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos);
 
+    /** Gives up the turn that a {@link TurnRefusal} has granted. Never fails, because a turn also ends by itself. */
+    default void endTurn(String key, long caller) {}
+
     /**
      * Reads the contexts of several keys in one batch (ADR 0060).
      *

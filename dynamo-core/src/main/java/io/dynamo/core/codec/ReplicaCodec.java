@@ -25,6 +25,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
+import io.dynamo.core.wire.ReplicaProtocol.EndTurnRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
@@ -203,6 +204,15 @@ final class ReplicaCodec {
                     Wire.Envelope::getCoordinateBatchResponse,
                     in -> new CoordinateBatchResponse(
                             map(in.getFatesList(), number -> byNumber(FATES, number, Fate.UNKNOWN)))),
+            Row.of(
+                    MessageCase.END_TURN,
+                    EndTurnRequest.class,
+                    (out, end) -> out.setEndTurn(Wire.EndTurnRequest.newBuilder()
+                            .setStore(end.store())
+                            .setKey(wrap(end.key()))
+                            .setCaller(end.caller())),
+                    Wire.Envelope::getEndTurn,
+                    in -> new EndTurnRequest(in.getStore(), in.getKey().toByteArray(), in.getCaller())),
             Row.of(
                     MessageCase.SCAN,
                     ScanRequest.class,

@@ -124,7 +124,7 @@ final class ForwardRequest extends CoordinatedRequest {
                 return;
             }
             if (candidateIndex == 0 && plan.takesTurn()) {
-                sequencerWait = new SequencerWait(coordinators[0], startNanos, plan.timeoutNanos(), waitNanos());
+                sequencerWait = new SequencerWait(coordinators[0], startNanos, plan, waitNanos());
             }
             if (send()) {
                 return;

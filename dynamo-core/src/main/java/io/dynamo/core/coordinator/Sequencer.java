@@ -31,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  * <p>No other update is accepted during a turn, so any newer version comes from a put or from another region. The
  * holder's write is accepted beside such versions, or a steady stream of them would starve it.
  */
-final class Sequencer {
+public final class Sequencer {
 
     /** A write that has waited this long is answered, so that its caller can tell contention from a failed node. */
     private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int WAIT_DIVISOR = 4;
+    /** With default timeouts, the waiting updates still get their turns after a holder has crashed. */
+    private static final long HOLD_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final Coordinator coordinator;
     private final Map<StoredKey, Turn> turns = new LinkedHashMap<>();
@@ -204,10 +206,17 @@ final class Sequencer {
             coordinator.stats().recordMissedTurn();
         }
         coordinateUnordered(write);
-        Turn turn = turns.get(write.key);
-        if (turn != null && turn.holder == write.ticket().caller()) {
-            end(write.key, turn);
+        endTurn(write.key, write.ticket().caller());
+    }
+
+    /** Passes a key's turn on, and returns true, if the caller holds it. */
+    public boolean endTurn(StoredKey key, long caller) {
+        Turn turn = turns.get(key);
+        boolean isHolder = turn != null && turn.holder == caller;
+        if (turn != null && isHolder) {
+            end(key, turn);
         }
+        return isHolder;
     }
 
     private void coordinateUnordered(Write write) {
@@ -236,7 +245,8 @@ final class Sequencer {
         List<Write> waiting = renewed == null ? new ArrayList<>() : renewed.waiting;
         Turn turn = new Turn(write.ticket().caller(), stored.withoutValues(), waiting);
         turns.put(key, turn);
-        schedule(Math.min(write.ticket().holdNanos(), leftNanos(write)), () -> end(key, turn));
+        long holdNanos = Math.min(write.ticket().holdNanos(), HOLD_NANOS_MAX);
+        schedule(Math.min(holdNanos, leftNanos(write)), () -> end(key, turn));
         coordinator.stats().recordRerun();
         write.refuse(Optional.of(stored));
     }
@@ -268,8 +278,9 @@ final class Sequencer {
         while (!waiting.isEmpty() && !turns.containsKey(key)) {
             decide(waiting.removeFirst());
         }
-        if (!waiting.isEmpty()) {
-            turns.get(key).waiting.addAll(waiting);
+        Turn next = turns.get(key);
+        if (next != null) {
+            next.waiting.addAll(waiting);
         }
     }
 

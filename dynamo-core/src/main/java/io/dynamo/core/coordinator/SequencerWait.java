@@ -5,12 +5,13 @@ import io.dynamo.core.peer.Peer;
 /**
  * Decides how long a forwarded update waits for its {@link Sequencer}. Giving up means merging, so a busy sequencer must
  * not be taken for a failed one. The update therefore waits while that node answers anything, and probes it if no other
- * request is open. It waits for at most a third of its time, which leaves enough for another coordinator.
+ * request is open. It waits for at most a third of its time, which leaves enough for another coordinator, unless that is
+ * too short to tell a stuck write from one that waits for its turn.
  */
 final class SequencerWait {
 
     private static final int TIMEOUT_DIVISOR = 3;
-    private static final long CHECK_NANOS = SequencerSelection.SILENCE_NANOS_MAX / 8;
+    private static final int CHECKS_PER_SILENCE = 8;
 
     /** What the forwarding node does next. */
     enum Action {
@@ -23,14 +24,21 @@ final class SequencerWait {
     private final Peer sequencer;
     private final long endNanos;
     private final long resendNanos;
+    private final long silenceNanos;
+    private final long checkNanos;
     private long sentNanos;
     private long dueNanos;
     private boolean wasLate;
 
     /** {@code resendNanos} is the time in which an ordinary forwarded write is answered. */
-    SequencerWait(Peer sequencer, long startNanos, long timeoutNanos, long resendNanos) {
+    SequencerWait(Peer sequencer, long startNanos, WritePlan plan, long resendNanos) {
+        long leftNanos = plan.timeoutNanos();
+        long wholeNanos = leftNanos + plan.sequencing().ticket().orElseThrow().waitedNanos();
         this.sequencer = sequencer;
-        this.endNanos = startNanos + Math.max(timeoutNanos / TIMEOUT_DIVISOR, resendNanos);
+        this.endNanos = startNanos
+                + Math.max(leftNanos / TIMEOUT_DIVISOR, Math.max(SequencerSelection.SILENCE_NANOS_MAX, resendNanos));
+        this.silenceNanos = Math.min(SequencerSelection.SILENCE_NANOS_MAX, wholeNanos / TIMEOUT_DIVISOR);
+        this.checkNanos = Math.max(1, silenceNanos / CHECKS_PER_SILENCE);
         this.resendNanos = resendNanos;
     }
 
@@ -42,21 +50,25 @@ final class SequencerWait {
 
     /** Returns the time until the next {@link #onWake}. */
     long delayNanos(long nowNanos) {
-        long untilGivingUp = Math.min(endNanos - nowNanos, SequencerSelection.silenceLeftNanos(sequencer, nowNanos));
-        long delayNanos = untilGivingUp > 0 ? Math.min(CHECK_NANOS, untilGivingUp) : CHECK_NANOS;
+        long untilGivingUp = Math.min(endNanos - nowNanos, silenceLeftNanos(nowNanos));
+        long delayNanos = untilGivingUp > 0 ? Math.min(checkNanos, untilGivingUp) : checkNanos;
         dueNanos = nowNanos + delayNanos;
         return delayNanos;
     }
 
+    private long silenceLeftNanos(long nowNanos) {
+        return silenceNanos + CoordinatedRequest.withMargin(sequencer.distanceNanos()) - sequencer.unresponsiveNanos(nowNanos);
+    }
+
     Action onWake(long nowNanos) {
         // If the timer is late, this node has paused, and the answer may be waiting in its socket.
-        boolean isLate = nowNanos - dueNanos > CHECK_NANOS && !wasLate;
+        boolean isLate = nowNanos - dueNanos > checkNanos && !wasLate;
         wasLate = isLate;
         if (isLate) {
             return Action.WAIT;
         } else if (nowNanos - endNanos >= 0
                 || !sequencer.isLinked()
-                || SequencerSelection.silenceLeftNanos(sequencer, nowNanos) <= 0) {
+                || silenceLeftNanos(nowNanos) <= 0) {
             return Action.GIVE_UP;
         } else if (nowNanos - sentNanos >= resendNanos) {
             return Action.RESEND;

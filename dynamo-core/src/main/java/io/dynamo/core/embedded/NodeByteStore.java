@@ -337,6 +337,11 @@ final class NodeByteStore implements ByteStore {
                         node.runtime().answers());
     }
 
+    @Override
+    public void endTurn(String key, long caller) {
+        node.requests().endTurn(store, encodeKey(key), caller);
+    }
+
     private ContextTokens.Seen verify(Write write, long generation, byte[] key) {
         return tokens.verify(SessionTokens.unwrap(write.seen(), /* isWrite= */ true), scope(store, generation), key);
     }

@@ -172,6 +172,16 @@ public final class LocalRequests {
         lane.lane().executeFromApplication(() -> lane.coordinator().rememberWriteId(storedKey, id, sent));
     }
 
+    /** Ends the turn of a caller that will not write. If the lane is full, the turn ends by its timer instead. */
+    public void endTurn(String store, byte[] key, long caller) {
+        StoredKey storedKey = services.storedKeyOf(store, key);
+        NodeLane lane = lanes.of(storedKey.partition());
+        var _ = lane.lane()
+                .offer(
+                        () -> lane.coordinator().endTurn(storedKey, caller),
+                        services.settings().limits().laneQueueMax());
+    }
+
     /** Reads one page of a scan of a partition, with the quorum and timeout of the plan. */
     public CompletableFuture<PartitionPage> scan(ScanRequest request, ReadPlan plan) {
         NodeLane lane = lanes.of(request.partition());

@@ -42,6 +42,7 @@ import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
+import io.dynamo.core.wire.ReplicaProtocol.EndTurnRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
@@ -121,6 +122,7 @@ final class ReplicaRequestHandler {
         handlers.onKey(PollGroupRequest.class, (caller, prefix, poll) -> groups.serve(caller, prefix, poll.cursor()));
         handlers.onKey(PutReplicaRequest.class, this::put);
         handlers.onKey(CoordinatePutRequest.class, this::coordinate);
+        handlers.onKey(EndTurnRequest.class, (_, key, end) -> coordinator.sequencer().endTurn(key, end.caller()));
         handlers.on(ScanRequest.class, this::scan);
         handlers.on(ProbeRequest.class, (caller, probe) -> probe(caller));
     }

@@ -27,6 +27,7 @@ public sealed interface Message {
                     ReplicaProtocol.PollGroupRequest,
                     ReplicaProtocol.PutReplicaRequest,
                     ReplicaProtocol.CoordinateBatchRequest,
+                    ReplicaProtocol.EndTurnRequest,
                     ReplicaProtocol.CoordinatePutRequest,
                     MerkleProtocol.CompareRecordRequest {
         String store();

@@ -151,6 +151,10 @@ public final class ReplicaProtocol {
         }
     }
 
+    /** Tells a key's sequencer that the caller will not use its turn. It has no response. */
+    @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+    public record EndTurnRequest(String store, byte[] key, long caller) implements Message.KeyRequest {}
+
     /** Answers a forwarded batch, with one element per put. */
     public record CoordinateBatchResponse(List<Fate> fates) implements Message.Response {
         public CoordinateBatchResponse {

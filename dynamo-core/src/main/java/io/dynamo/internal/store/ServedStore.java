@@ -93,6 +93,11 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
+    public void endTurn(String key, long caller) {
+        bytes.endTurn(key, caller);
+    }
+
+    @Override
     public CompletableFuture<List<Optional<Head>>> readBatch(
             List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
         return read(Verb.GET, keys.get(0), options, () -> bytes.readBatch(keys, withValues, options, leftNanos));

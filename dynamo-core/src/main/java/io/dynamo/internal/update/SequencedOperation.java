@@ -47,6 +47,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
     private long runNanos;
 
     private int turnsHad;
+    private volatile boolean holdsTurn;
     private volatile @Nullable TurnRefusal refusal;
 
     SequencedOperation(StoreWriter<?> writer, Verb verb, String key, RequestOptions options, boolean isSequenced) {
@@ -99,6 +100,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
             if (answer.current().isEmpty() && mayWait()) {
                 return askForTurn(write, leftNanos(), then, otherwise);
             }
+            holdsTurn = answer.current().isPresent();
             onRefused();
             if (answer.current().isEmpty() || !hasTime()) {
                 throw failure;
@@ -114,6 +116,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
         if (!takesTurn(write)) {
             return super.request(write, leftNanos);
         }
+        holdsTurn = false;
         RequestOptions inTurn = options.withCoalescedCalls(coalescedCalls()).withTicket(ticket());
         CompletableFuture<WriteResult> sent = bytes.write(key, write, inTurn, leftNanos);
         return Failures.cancelling(sent, sent.exceptionally(thrown -> {
@@ -135,6 +138,15 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
     /** A retry may already be applied, so its function cannot run again. */
     private boolean takesTurn(Write write) {
         return isSequenced && !write.attempt().isRetry();
+    }
+
+    /** Passes the turn on at once if the function has thrown, or has used up the time. */
+    @Override
+    protected void onEnd(@Nullable Throwable failure) {
+        if (holdsTurn) {
+            bytes.endTurn(key, caller);
+        }
+        super.onEnd(failure);
     }
 
     @Override

@@ -61,6 +61,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
+import io.dynamo.core.wire.ReplicaProtocol.EndTurnRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
@@ -201,6 +202,7 @@ class MessageCodecTest {
                 GetReplicaRequest.takeover("carts", KEY),
                 forwarded(Attempt.RETRY_ELSEWHERE, Sequencing.after("b")),
                 new CoordinateBatchRequest(List.of(forwarded(Attempt.FIRST, Sequencing.inTurn(Ticket.WITHOUT_WAIT)))),
+                new EndTurnRequest("carts", KEY, -7),
                 new CoordinateBatchResponse(List.of(Fate.values())),
                 CoordinatePutResponse.turnRefused(Optional.empty()),
                 CoordinatePutResponse.turnRefused(Optional.of(SET)));

@@ -79,6 +79,11 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             RequestOptions options =
                     OptionMapper.options(Verb.GET, request.getOptions()).build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false));
+            if (request.hasEndsTurnOf()) {
+                store.endTurn(request.getKey(), request.getEndsTurnOf());
+                return CompletableFuture.completedFuture(
+                        GetResponse.newBuilder().setRing(node.ringDigest()).build());
+            }
             if (request.getComplete()) { // a read that needs a response from every member
                 return store.getComplete(request.getKey(), leftNanos)
                         .thenApply(read -> ApiMapper.siblings(read.siblings(), node.ringDigest()).toBuilder()

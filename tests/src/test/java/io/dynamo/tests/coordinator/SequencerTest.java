@@ -134,7 +134,7 @@ class SequencerTest {
     }
 
     @Test
-    void turnOfACallerThatGivesUp_endsSoon() {
+    void turnOfACallerThatGivesUp_endsAtOnce() {
         assertThatThrownBy(() -> appendDuring(second, "s", this::overtake, () -> {
                     throw new IllegalStateException("sold out");
                 }))
@@ -142,7 +142,26 @@ class SequencerTest {
         long startNanos = cluster.time.nowNanos();
 
         assertThat(cluster.text(third).update(KEY, append("u"))).contains("tu");
-        assertThat(Duration.ofNanos(cluster.time.nowNanos() - startNanos)).isLessThan(Duration.ofMillis(100));
+        assertThat(Duration.ofNanos(cluster.time.nowNanos() - startNanos)).isLessThan(Duration.ofMillis(10));
+    }
+
+    @Test
+    void turnOfACrashedCaller_endsWithinTheTimeoutOfTheOthers() {
+        UnaryOperator<Optional<String>> crashesInItsTurn = old -> {
+            if (old.isPresent()) {
+                cluster.network.lose(sent -> sent.touches(list.get(4)));
+                throw new IllegalStateException("crashed");
+            }
+            overtake();
+            cluster.time.run(Duration.ofSeconds(3));
+            return append("x").apply(old);
+        };
+        Option patient = Option.timeout(Duration.ofSeconds(10));
+        assertThatThrownBy(() -> cluster.text(list.get(4)).update(KEY, crashesInItsTurn, patient))
+                .hasMessage("crashed");
+        cluster.kill(list.get(4));
+
+        assertThat(cluster.text(second).update(KEY, append("s"))).contains("ts");
     }
 
     @Test

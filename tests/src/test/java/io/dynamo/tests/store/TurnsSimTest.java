@@ -379,6 +379,42 @@ class TurnsSimTest {
     }
 
     @Test
+    void contentionWithShortTimeouts_endsInOverload_andNeverInAMerge() {
+        cluster = VirtualCluster.start(1, Map.of("x", 2, "y", 2), MEMORY);
+        cluster.distance("x", "y", Duration.ofMillis(8));
+        cluster.run(Duration.ofSeconds(15));
+        Option briefly = Option.timeout(Duration.ofMillis(50));
+
+        List<Optional<Page>> results = inLoops(
+                cluster.ids(),
+                during(Duration.ofMillis(500)),
+                node -> pages(node)
+                        .async()
+                        .update("home", page -> new Page(page.version() + 1), briefly)
+                        .handle((page, _) -> Optional.ofNullable(page)));
+
+        assertThat(results.stream().flatMap(Optional::stream)).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(total(Stats::missedTurns)).isZero();
+    }
+
+    @Test
+    void sequencerAtItsOperationLimit_stillServesTheUpdatesOfOtherNodes() {
+        start(3, MEMORY.with("limits.in-flight", 20));
+        String key = IntStream.range(0, 60)
+                .mapToObj(i -> "k" + i)
+                .filter(each -> firstPrimary("a", each).equals("a"))
+                .findFirst()
+                .orElseThrow();
+        BooleanSupplier goesOn = during(Duration.ofMillis(30));
+        for (int i = 0; i < 20; i++) {
+            String other = "other" + i;
+            var _ = loop("a", goesOn, node -> increment(node, other), new ArrayList<>());
+        }
+
+        assertOneChain(inLoops(List.of("b"), goesOn, node -> increment(node, key)));
+    }
+
+    @Test
     void counters_commute_andTakeNoTurns() {
         start(3, MEMORY);
 
