@@ -40,8 +40,9 @@ import java.util.stream.Stream;
  * captures do not count towards that limit.
  *
  * <p>This interface is thread-safe. Stages complete on callback threads, which are separate from the node's internal
- * threads. Callbacks and {@code update} functions may therefore be slow, and may wait for other operations. A callback
- * that is added to an already completed stage runs on the thread that adds it.
+ * threads. Callbacks and {@code update} functions may therefore be slow, and may wait for other operations. A slow
+ * function does delay the other updates of its key, on any node or client. A callback that is added to an already
+ * completed stage runs on the thread that adds it.
  *
  * <p>Prefer {@code thenCompose} to waiting inside a callback. Each waiting callback occupies a thread. If too many are
  * waiting, an operation started from a callback fails immediately with {@link OverloadedException}.
@@ -76,7 +77,7 @@ public interface AsyncStore<V> {
     /**
      * Reads, merges, changes and writes a key; see {@link Store#update}.
      *
-     * @param change computes the new value from the current one
+     * @param change computes the new value from the current one, and runs again if another update came first
      * @throws NullPointerException if an argument is null; all other failures are reported through the stage
      */
     CompletionStage<Optional<V>> update(String key, UnaryOperator<Optional<V>> change, Option... options);

@@ -15,14 +15,23 @@
  *
  *   FINISHED follows the wait for late answers: a get repairs stale replicas, a put records missed writes.
  *
- * ForwardRequest: put on a node that is not a primary of the key
+ * ForwardRequest: put on a node that is not a primary of the key, or update on one that is not its sequencer
  *
  *   SENT ------ success, or a final refusal -----> DONE
  *     +-> SENT: no answer for 1/8 of the timeout: send it to the same coordinator once more
  *     +-> SENT: still no answer, or it cannot coordinate: next coordinator; it reads first if the write may be minted
  *     +-> HERE: this node's turn: it coordinates the write as a fallback
  *     \-------- no coordinator left, or timeout -> FAILED: UNKNOWN if a send was not answered, else NOT_APPLIED
+ *
+ * Sequencer: the write of an update, on the first healthy primary of the region (SequencerSelection, ADR 0078)
+ *
+ *   ARRIVED --- it has seen every stored version, or has the turn --> coordinated as a put
+ *     +-> another caller has the turn: wait for it; after 100 ms, refuse without versions, so that it is sent again
+ *     +-> it has seen more than this node: fetch the rest (SequencerCatchUp), and decide again
+ *     \-------- it has missed a version --> refused with the current versions; its caller has the turn
  * }</pre>
+ *
+ * <p>{@code SequencerWait} decides when a forwarded update gives up on its sequencer, and goes on as an ordinary put.
  */
 @NullMarked
 package io.dynamo.core.coordinator;

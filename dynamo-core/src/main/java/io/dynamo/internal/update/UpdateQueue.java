@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If two such operations ran at the same time, both would read the same versions, and their writes would become
  * siblings. Each key therefore has a first-in, first-out queue, in which the first operation has the <em>turn</em>. An
  * operation keeps its place until it ends, even while it retries. A waiting operation is represented by a future,
- * because a lock per key would block the threads of asynchronous calls. The order is local: writes through other nodes
- * or clients remain concurrent.
+ * because a lock per key would block the threads of asynchronous calls. The order is local: {@link SequencedOperation}
+ * takes turns with other nodes and clients.
  *
  * <p>Coalescing (letting several operations share one write) ends a wait early, but leaves the operation in its place.
  * A {@link CoalescedWrite} <em>invites</em> the updates behind the first one to add their changes to it, and a

@@ -7,10 +7,12 @@
  *
  * <pre>
  * Operation                   the deadline, and the outcome of a failure
- *   QueuedOperation           waiting for the key's turn
+ *   QueuedOperation           waiting for the key's earlier operations on this node or client
  *     CoalescingPut           skipping a put that the next one would overwrite
- *     Update                  the read, the function, the write and its retries
- *       CoalescingUpdate      sharing the read and the write with other updates
+ *     SequencedOperation      taking turns with other nodes and clients at the key's sequencer
+ *       DeleteByKey           deleting what a read has found
+ *       Update                the read, the function, the write and its retries
+ *         CoalescingUpdate    sharing the read and the write with other updates
  * </pre>
  */
 @NullMarked

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * A store of distributed counters, one per key. The counters are CRDTs: each acknowledged increment is counted exactly
- * once, even if increments are concurrent.
+ * once, even if increments are concurrent. Increments commute, so unlike the updates of {@link Records}, they take no
+ * turns with those of other nodes and clients.
  *
  * <p>Counters are stored as {@link Records} with the single field {@code @Sum long count}, and have the same limits and
  * exceptions. Reading or incrementing a key that holds another kind of record throws {@link IllegalStateException}.

@@ -36,9 +36,13 @@ import java.util.stream.Stream;
  * players.update("alice", p -> new Player(p.name(), p.coins() + 5, p.badges()));
  * }</pre>
  *
- * <p>Concurrent changes to different fields, set elements, map entries and list elements are all kept, at any depth. If
- * two calls change the same one, the later call wins. An array or a {@link Whole} field is a single value. Three rules
- * decide the rest:
+ * <p>While the cluster is healthy, the updates, puts and deletes of a record in one region take turns, so each sees the
+ * result of the one before; see {@link Store#update}. Only {@link #deleteAll} takes no turns. A call that gets no turn
+ * in time throws {@link io.dynamo.api.OverloadedException}, and changes nothing.
+ *
+ * <p>During a fault, or in different regions, calls can be concurrent. Their changes to different fields, set elements,
+ * map entries and list elements are all kept, at any depth. If two calls change the same one, the later call wins. An
+ * array or a {@link Whole} field is a single value. Three rules decide the rest:
  *
  * <ol>
  *   <li><b>Deleting a record wins over editing it.</b> This also applies to removing a nested record. Between a
@@ -133,9 +137,9 @@ public final class Records<R extends Record> {
      * replica is reachable. With {@code Option.pr(0)}, the function may instead receive the initial record even though
      * the key exists.
      *
-     * @param change computes the new record, and may run more than once. It receives a private copy, whose collections
-     *     it may modify in place
-     * @return the record after this update, excluding concurrent updates
+     * @param change computes the new record. It runs again if another update came first, so it must have no side
+     *     effects. It receives a private copy, whose collections it may modify in place
+     * @return the record after this update, excluding concurrent updates that could not take turns with it
      * @throws IllegalArgumentException if a sum would overflow its range, an {@link Id} is missing or repeated, the
      *     constructor drops an element that was added in place, or the new record could not be read back; nothing is
      *     written
@@ -158,8 +162,9 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Updates a record like {@link #update}, and returns the record before the change. Use it to take something out of a
-     * record: the function may run more than once, so it must not hand out what it has seen by a side effect.
+     * Updates a record like {@link #update}, and returns the record before the change. Use it to take something out of
+     * a record: the function may run more than once, so it must not hand out what it has seen by a side effect. To
+     * retry a call with {@link Option#retryOf}, use this method again.
      *
      * <pre>{@code
      * List<String> before = queues.getAndUpdate("mail", queue -> queue.withoutFirst()).jobs();
@@ -197,10 +202,11 @@ public final class Records<R extends Record> {
     }
 
     /**
-     * Stores a record. It decides all its fields and elements, even against earlier changes that it has not seen; only
-     * added elements and increments survive. Fields that this class does not declare are preserved. A {@link Sum} is set rather than incremented: the later of two puts wins, and a
-     * concurrent update adds to it. A put wins over an earlier delete that it has not seen. It writes nothing if no
-     * field differs, unless its read may have missed such a delete.
+     * Stores a record. It decides all its fields and elements, even against earlier concurrent changes; only added
+     * elements and increments survive. Fields that this class does not declare are preserved. A {@link Sum} is set
+     * rather than incremented: the later of two puts wins, and a concurrent update adds to it. A put wins over an
+     * earlier delete that it has not seen. It writes nothing if no field differs, unless its read may have missed such
+     * a delete.
      *
      * <p>A put also repairs a record that a constructor rejects, or whose sum has overflowed. Both can result from
      * concurrent changes.
