@@ -29,21 +29,19 @@ class ListLifecycleTest {
     @Test
     void delete_winsOverAConcurrentAppend() {
         a.put("k", FULL);
-        a.update("k", inPlace(log -> {
-            b.delete("k");
-            log.lines.add("z");
-        }));
+        LateEdit.beside(() -> b.delete("k"), cluster.node("a"), "logs", "k", NEW, inPlace(log -> log.lines.add("z")));
 
         assertThat(b.update("k", inPlace(log -> log.lines.add("x"))).lines).containsExactly("x");
     }
 
     @Test
     void list_keepsAllElementsUntilItsKeyExpires_andThenStartsEmpty() {
-        a.put("k", FULL, Option.expiresAfter(LIFETIME));
-        a.update("k", inPlace(log -> {
-            b.update("k", inPlace(same -> same.lines.add(0, "w")), Option.expiresAfter(LIFETIME.multipliedBy(3)));
-            log.lines.add("z");
-        }));
+        a.put("k", FULL, Option.expiresAfter(LIFETIME), Option.w(3));
+        cluster.isolate("b");
+        Option longer = Option.expiresAfter(LIFETIME.multipliedBy(3));
+        b.update("k", inPlace(log -> log.lines.add(0, "w")), longer, Option.r(1), Option.w(1));
+        a.update("k", inPlace(log -> log.lines.add("z")));
+        cluster.reconnectAll();
 
         cluster.run(LIFETIME.multipliedBy(2));
         assertThat(b.get("k").orElseThrow().lines).containsExactly("w", "y", "x", "z");

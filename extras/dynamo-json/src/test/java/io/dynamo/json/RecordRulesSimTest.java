@@ -59,10 +59,9 @@ class RecordRulesSimTest {
     void addToASet_besideTheRemovalOfThatSetFromItsMap_isKept() {
         a.put("k", FULL);
 
-        b.update("k", inPlace(order -> {
-            a.update("k", inPlace(same -> same.likes.remove("tea")));
-            order.likes.get("tea").add("bob");
-        }));
+        Runnable removal = () -> a.update("k", inPlace(order -> order.likes.remove("tea")));
+        UnaryOperator<Order> addition = inPlace(order -> order.likes.get("tea").add("bob"));
+        LateEdit.beside(removal, cluster.node("b"), "orders", "k", NEW, addition);
 
         assertThat(a.get("k").map(Order::likes)).contains(Map.of("tea", Set.of("bob")));
     }

@@ -205,10 +205,9 @@ class RejectedRecordTest {
                 () -> cluster.await(a.async().put(key, full), WAIT),
                 () -> a.putAll(Stream.of(Map.entry(key, full))));
         for (Runnable repair : repairs) {
-            a.update(key, old -> {
-                b.update(key, same -> new Wallet("secret", 0));
-                return new Wallet("secret", 0);
-            });
+            Wallet spent = new Wallet("secret", 0);
+            LateEdit.beside(
+                    () -> b.update(key, _ -> spent), cluster.node("a"), "wallets", key, new Wallet("", 0), _ -> spent);
             cluster.run(WAIT);
 
             Stream.<ThrowingCallable>of(

@@ -62,7 +62,8 @@ class RemovalAcrossRegionsSimTest {
     @BeforeEach
     void fill() {
         cluster.distance("eu", "us", DISTANCE);
-        cluster.run(Duration.ofSeconds(10));
+        // A distance is the shortest of the last 16 heartbeats, and the first ones were sent before it was set.
+        cluster.run(Duration.ofSeconds(20));
         for (int i = 0; i < KEYS; i++) {
             eu.put("k" + i, OLD);
         }
