@@ -76,10 +76,10 @@ class DiscardedFieldTest {
 
     @Test
     void creatorOfAnInterface_keepsFields() {
-        record Drawing(Shape shape, int z) {}
+        record Drawing(Shape shape) {}
 
-        assertThat(replace(Drawing.class, "{'shape':{'color':7,'radius':1}}", old -> new Drawing(old.shape, 2)))
-                .isEqualTo("{'shape':{'color':7,'radius':1},'z':2}");
+        assertThat(replace(Drawing.class, "{'shape':{'color':7,'radius':1}}", old -> new Drawing(new Circle(2))))
+                .isEqualTo("{'shape':{'color':7,'radius':2}}");
     }
 
     @Retention(RetentionPolicy.RUNTIME)
@@ -194,7 +194,7 @@ class DiscardedFieldTest {
         record Team(Tolerant lead, Unlimited deputy) {}
         String stored = "{'deputy':{'name':'cy','rank':1},'lead':{'limit':5,'name':'ann'}}";
 
-        assertThat(update(Team.class, stored, old -> old.deputy.rank++)).contains("{'limit':5,'name':'ann'}");
+        assertThat(update(Team.class, stored, old -> old.lead.name = "bob")).contains("{'limit':5,'name':'bob'}");
     }
 
     @Test
@@ -202,7 +202,8 @@ class DiscardedFieldTest {
         record Site(Tolerant page, Renamed user) {}
         String stored = "{'page':{'name':'home','visits':5},'user':{'visits':3}}";
 
-        assertThat(update(Site.class, stored, _ -> {})).contains("{'name':'home','visits':5}", "'logins':3");
+        assertThat(update(Site.class, stored, old -> old.page.name = "start"))
+                .contains("{'name':'start','visits':5}", "'logins':3");
     }
 
     @JsonIgnoreProperties("removed")
@@ -219,13 +220,13 @@ class DiscardedFieldTest {
     void converterOnTheOwnersField_stillDropsRemovedFields() {
         record Parcel(
                 @JsonDeserialize(converter = Label.Reader.class)
-                Label label,
-
-                int weight) {}
+                Label label) {}
 
         assertThat(replace(
-                        Parcel.class, "{'label':{'limit':5,'name':'a','removed':1}}", old -> new Parcel(old.label, 2)))
-                .isEqualTo("{'label':{'limit':5,'name':'a'},'weight':2}");
+                        Parcel.class,
+                        "{'label':{'limit':5,'name':'a','removed':1}}",
+                        old -> new Parcel(new Label("b"))))
+                .isEqualTo("{'label':{'limit':5,'name':'b'}}");
     }
 
     static class Person {

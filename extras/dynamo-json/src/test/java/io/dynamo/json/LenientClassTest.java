@@ -164,8 +164,6 @@ class LenientClassTest {
     }
 
     static class Filtered {
-        int rank;
-
         @JsonIncludeProperties("name")
         Person person;
     }
@@ -180,8 +178,8 @@ class LenientClassTest {
                 .containsOnly("{'limit':5,'name':'bob'}");
         assertThat(List.of(replace(FromMap.class, stored, old -> old), replace(FromTree.class, stored, old -> old)))
                 .containsOnly(stored);
-        assertThat(update(Filtered.class, "{'person':" + stored + "}", old -> old.rank++))
-                .isEqualTo("{'person':" + stored + ",'rank':1}");
+        assertThat(update(Filtered.class, "{'person':" + stored + "}", old -> old.person.name = "bob"))
+                .isEqualTo("{'person':{'limit':5,'name':'bob'}}");
     }
 
     @Test
@@ -195,9 +193,9 @@ class LenientClassTest {
         record Team(Tolerant lead, User deputy, Map<Tier, Integer> seats) {}
         String stored = "{'deputy':{'name':'cy','removed':1},'lead':{'limit':5,'name':'ann'},'seats':{'OLD':1}}";
 
-        assertThat(update(Team.class, stored, old -> old.deputy.name = "di"))
+        assertThat(update(Team.class, stored, old -> old.lead.name = "bob"))
                 .isEqualTo(
-                        "{'deputy':{'initial':'d','name':'di'},'lead':{'limit':5,'name':'ann'},'seats':{'BASIC':1}}");
+                        "{'deputy':{'initial':'c','name':'cy'},'lead':{'limit':5,'name':'bob'},'seats':{'BASIC':1}}");
     }
 
     @Test

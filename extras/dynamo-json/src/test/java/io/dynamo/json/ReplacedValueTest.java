@@ -3,6 +3,7 @@ package io.dynamo.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.update.PreservingCodec;
 import java.nio.ByteBuffer;
@@ -44,14 +45,36 @@ class ReplacedValueTest {
 
     record OfMap(@Whole Map<String, Card> value) {}
 
+    @Whole
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Sparse(String number, Issuer issuer) {}
+
+    record OfSparse(Sparse value) {}
+
     record OfList(@Whole List<Card> value) {}
 
     record OfWallet(@Whole Wallet value) {}
 
     record OfIssued(@Whole Issued value) {}
 
+    record Pan(String digits) {}
+
+    @Whole
+    record Composed(Pan pan, List<String> holders, Issuer issuer) {}
+
+    record OfComposed(Composed value) {}
+
     static Stream<Arguments> replacements() {
+        String issuer = "{'issuer':{'brand':'visa','token':'t'}";
+        Issuer visa = new Issuer("visa");
         return Stream.of(
+                Arguments.of(
+                        issuer + ",'pan':{'digits':'4111'}}",
+                        new OfComposed(new Composed(new Pan("4222"), null, visa))),
+                Arguments.of(
+                        issuer + ",'holders':['Alice']}", new OfComposed(new Composed(null, List.of("Bob"), visa))),
+                Arguments.of(issuer + "}", new OfSparse(new Sparse("4222", visa))),
+                Arguments.of("{'first':" + STORED + ",'second':null}", new OfWallet(new Wallet(OLD, NEW))),
                 Arguments.of(STORED, new OfCard(NEW)),
                 Arguments.of(STORED.replace("{", "{'@type':'Card',"), new OfPayment(NEW)),
                 Arguments.of(STORED, new OfOptional(Optional.of(NEW))),
@@ -76,8 +99,7 @@ class ReplacedValueTest {
     static Stream<Arguments> changesElsewhere() {
         return Stream.of(
                 Arguments.of("{'main':" + STORED + "}", new OfMap(Map.of("main", OLD, "spare", NEW))),
-                Arguments.of("[" + STORED + "]", new OfList(List.of(NEW, OLD))),
-                Arguments.of("{'first':" + STORED + ",'second':null}", new OfWallet(new Wallet(OLD, NEW))));
+                Arguments.of("[" + STORED + "]", new OfList(List.of(NEW, OLD))));
     }
 
     @ParameterizedTest
@@ -119,6 +141,20 @@ class ReplacedValueTest {
                 .withMessageContaining("[token]");
         assertThatIllegalStateException()
                 .isThrownBy(() -> writers.update(stored, new Indivisible("", ""), _ -> new Indivisible("5500", "Bob")))
+                .withMessageContaining("[token]");
+    }
+
+    @Test
+    void objectInACodecValue_keepsItsUnknownFields_unlessItIsWhole() {
+        record Plain(String number, String holder) {}
+        record Customer(Plain plain, Map<String, Card> cards) {}
+        String stored = "{'cards':{'main':" + STORED + "},'plain':" + STORED.replace("of-4111", "kept") + "}";
+        Plain edited = new Plain("4111", "Alicia");
+
+        assertThat(updateWithCodec(stored, new Customer(edited, Map.of("main", OLD))))
+                .contains("{'holder':'Alicia','number':'4111','token':'kept'}", STORED);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> updateWithCodec(stored, new Customer(edited, Map.of("main", NEW))))
                 .withMessageContaining("[token]");
     }
 

@@ -43,11 +43,11 @@ class UnknownFieldTest {
     @JsonIgnoreProperties(ignoreUnknown = true)
     record OldOrder(OldLine first, List<OldLine> lines, Set<OldLine> saved, Map<String, OldLine> bySku) {}
 
-    record Order(Line first, List<Line> lines, Set<Line> saved, Map<String, Line> bySku, Boolean isBlocked) {}
+    record Order(Line first, List<Line> lines, Set<Line> saved, Map<String, Line> bySku, boolean isBlocked) {}
 
-    record OldWhole(@Whole OldOrder order) {}
+    record OldWhole(@Whole List<OldLine> lines, @Whole Set<OldLine> saved) {}
 
-    record NewWhole(@Whole Order order) {}
+    record NewWhole(@Whole List<Line> lines, @Whole Set<Line> saved) {}
 
     private static final Line A = new Line("a", 1, true);
     private static final Line B = new Line("b", 1, true);
@@ -69,11 +69,14 @@ class UnknownFieldTest {
                     .update("k", old -> old.map(change));
             return newer.get("k").value().orElseThrow();
         } else if (way == Way.WHOLE) {
-            // With an unknown field of its own, an indivisible order could not change at all.
-            Order order = new Order(A, ORDER.lines, ORDER.saved, ORDER.bySku, /* isBlocked= */ null);
-            Document stored = writers.put(Document.EMPTY, new NewWhole(null), new NewWhole(order));
-            stored = writers.update(stored, new OldWhole(null), old -> new OldWhole(change.apply(old.order)));
-            return writers.read(stored, new NewWhole(null)).order;
+            NewWhole none = new NewWhole(null, null);
+            Document stored = writers.put(Document.EMPTY, none, new NewWhole(ORDER.lines, ORDER.saved));
+            stored = writers.update(stored, new OldWhole(null, null), old -> {
+                OldOrder next = change.apply(new OldOrder(null, old.lines, old.saved, Map.of()));
+                return new OldWhole(next.lines, next.saved);
+            });
+            NewWhole read = writers.read(stored, none);
+            return new Order(null, read.lines, read.saved, Map.of(), false);
         }
         Order initial = new Order(null, List.of(), Set.of(), Map.of(), false);
         Document stored = writers.put(Document.EMPTY, initial, ORDER);
@@ -84,12 +87,12 @@ class UnknownFieldTest {
         return updateByOldRelease(way, Player.inPlace(change));
     }
 
-    @Test
-    void editOfMergedFieldsAndMapValues_keepsNewFieldsAtEveryLevel() {
+    @ParameterizedTest
+    @EnumSource(names = {"CODEC", "MERGED"})
+    void editOfFieldsAndMapValues_keepsNewFieldsAtEveryLevel(Way way) {
         OldLine edited = new OldLine("a", 2);
 
-        Order order =
-                updateByOldRelease(Way.MERGED, old -> new OldOrder(edited, old.lines, old.saved, Map.of("a", edited)));
+        Order order = updateByOldRelease(way, old -> new OldOrder(edited, old.lines, old.saved, Map.of("a", edited)));
 
         Line expected = new Line("a", 2, true);
         assertThat(order).isEqualTo(new Order(expected, ORDER.lines, ORDER.saved, Map.of("a", expected), true));

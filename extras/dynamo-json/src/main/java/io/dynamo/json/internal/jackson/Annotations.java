@@ -83,7 +83,7 @@ class Annotations extends JacksonAnnotationIntrospector {
                 .anyMatch(kind -> kind != JsonIgnore.class && _findAnnotation(element, kind) != null);
     }
 
-    private static Stream<Class<? extends Annotation>> kindsOn(Annotated element) {
+    static Stream<Class<? extends Annotation>> kindsOn(Annotated element) {
         try {
             return element.annotations().map(Annotation::annotationType);
         } catch (NullPointerException e) {

@@ -49,10 +49,14 @@ public enum Marker {
         }
     }
 
+    boolean isMeantBy(Class<? extends Annotation> kind) {
+        Means means = kind.getAnnotation(Means.class);
+        return means != null && means.value() == this;
+    }
+
     private @Nullable Annotation find(AnnotatedElement element) {
         for (Annotation each : element.getAnnotations()) {
-            Means means = each.annotationType().getAnnotation(Means.class);
-            if (means != null && means.value() == this) {
+            if (isMeantBy(each.annotationType())) {
                 return each;
             }
         }

@@ -32,8 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
  * release does not erase what a new one has added.
  *
  * <p>The members of objects correspond by name, and the elements of arrays by their known content. An edited element
- * has no counterpart, and is never guessed: it would pass its fields to another one. Likewise, an edited object cannot
- * be told from its replacement, unless a key identifies it. So these updates are refused, as is one that moves an object
+ * has no counterpart, and is never guessed: it would pass its fields to another one. Likewise, an edited {@code @Whole}
+ * object cannot be told from its replacement. So these updates are refused, as is one that moves an object
  * away from its fields.
  */
 public final class UnknownFields {
@@ -84,7 +84,7 @@ public final class UnknownFields {
 
     /** Where a value is stored. */
     private enum Place {
-        /** It is the value of a key, so that a changed object is still the same one. */
+        /** It is the value of a key, whose objects are identified by their place, unless they are {@code @Whole}. */
         KEY,
         /** It is one indivisible value. */
         WHOLE,
@@ -153,11 +153,10 @@ public final class UnknownFields {
         return keep(mapper, type, field, stored, updated, Place.WHOLE);
     }
 
-    /** Like {@link #keep}, but the outermost object may change, unless its class is {@code @Whole}. */
+    /** Like {@link #keep}, but the objects outside {@code @Whole} parts may change. */
     static byte @Nullable [] keepInValueOfKey(
             JsonMapper mapper, JavaType type, String field, byte[] stored, byte[] updated) {
-        return keep(
-                mapper, type, field, stored, updated, Members.isWhole(type.getRawClass()) ? Place.WHOLE : Place.KEY);
+        return keep(mapper, type, field, stored, updated, Place.KEY);
     }
 
     /**
@@ -181,10 +180,12 @@ public final class UnknownFields {
         UnknownFields unknown = new UnknownFields(field, inStored, readOnlyFields(mapper, type, known));
         unknown.refusesRotations = place != Place.ELEMENTS;
         Found inUpdated = new Found();
-        JsonNode wanted = written(mapper, type, read(mapper, type, updated, inUpdated));
+        Object next = read(mapper, type, updated, inUpdated);
+        JsonNode wanted = written(mapper, type, next);
+        Part root = Part.of(mapper, /* isWhole= */ place != Place.KEY, value, next);
         while (true) {
             unknown.isInherited = false;
-            JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated), place == Place.KEY);
+            JsonNode merged = unknown.merge(parse(mapper, stored), known, parse(mapper, updated), root);
             byte[] kept = mapper.writeValueAsBytes(merged);
             Found inKept = new Found();
             if (!wanted.equals(written(mapper, type, read(mapper, type, kept, inKept)))) {
@@ -351,25 +352,22 @@ public final class UnknownFields {
                                         name -> hasStableParts(value.path(name), first.get(name), second.path(name))));
     }
 
-    /**
-     * Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks.
-     *
-     * @param isIdentified whether {@code updated} is the same object as {@code stored}, even if it has changed
-     */
-    private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated, boolean isIdentified) {
+    /** Adds to {@code updated}, in place, what {@code stored} has and its round trip {@code known} lacks. */
+    private JsonNode merge(JsonNode stored, JsonNode known, JsonNode updated, Part part) {
         if (updated.equals(known) && (isUnknownConstant(stored, known) || isSkipped(stored, known))) {
             return stored;
         } else if (updated instanceof ObjectNode object && stored.isObject() && known.isObject()) {
             boolean mayBeOtherClass = !Set.copyOf(known.propertyNames()).equals(Set.copyOf(object.propertyNames()))
                     || !known.path("@type").equals(object.path("@type"));
-            JsonNode successor = isIdentified || object.equals(known) ? null : object.deepCopy();
-            stored.forEachEntry((name, member) -> {
+            JsonNode successor = part.isWhole() && !object.equals(known) ? object.deepCopy() : null;
+            stored.forEachEntry((storedName, member) -> {
+                String name = known.has(storedName) ? storedName : part.normalize(storedName);
                 if (known.has(name)
                         && isUnknown(name, member, known)
                         && known.get(name).equals(object.get(name))) {
                     object.set(name, member); // read-only: the class writes it, but has not read it
                 } else if (known.has(name) && object.has(name)) {
-                    object.set(name, merge(member, known.get(name), object.get(name), /* isIdentified= */ false));
+                    object.set(name, merge(member, known.get(name), object.get(name), part.member(name)));
                 } else if (!known.has(name) && mayBeKeys.contains(name)) {
                     throw refusal(); // a map key, which the class knows under another name
                 } else if (!known.has(name)
@@ -378,7 +376,7 @@ public final class UnknownFields {
                     object.putIfAbsent(name, member);
                 }
             });
-            isInherited |= successor != null && inherits(known, successor, object);
+            isInherited |= successor != null && inherits(part, successor, object);
         } else if (updated instanceof ArrayNode array && stored.isArray() && hasUnknown(stored, known)) {
             if (stored.size() != known.size()) {
                 throw refusal();
@@ -388,19 +386,9 @@ public final class UnknownFields {
         return updated;
     }
 
-    /**
-     * Returns whether the merge has added unknown content to a changed object. If only the objects and arrays in it have
-     * changed, as in a map, it is a mere container: then only its own unknown fields count.
-     */
-    private boolean inherits(JsonNode known, JsonNode successor, JsonNode merged) {
-        boolean isContainer = known.propertyStream().allMatch(member -> {
-            JsonNode next = successor.path(member.getKey());
-            boolean isScalar = !member.getValue().isContainer() && !next.isContainer();
-            return !isScalar
-                    || next.equals(member.getValue())
-                    || (member.getValue().isNull() && next.isMissingNode());
-        });
-        return isContainer
+    /** Returns whether the merge has added unknown content to a changed object. The entries of a map are independent. */
+    private boolean inherits(Part part, JsonNode successor, JsonNode merged) {
+        return part.isMap()
                 ? merged.propertyStream().anyMatch(member -> isUnknown(member.getKey(), member.getValue(), successor))
                 : hasUnknown(merged, successor);
     }

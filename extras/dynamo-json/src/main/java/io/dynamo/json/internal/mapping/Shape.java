@@ -2,6 +2,7 @@ package io.dynamo.json.internal.mapping;
 
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
+import io.dynamo.json.internal.jackson.MapKeys;
 import io.dynamo.json.internal.jackson.Refusals;
 import io.dynamo.json.internal.mapping.StoredList.Item;
 import java.math.BigInteger;
@@ -261,26 +262,32 @@ sealed interface Shape {
         }
     }
 
-    /** A map. */
-    record Entries(Shape values) implements Shape {
+    /** A map. A key keeps its stored spelling, so that its entry still merges with concurrent changes. */
+    record Entries(JavaType keys, Shape values) implements Shape {
         @Override
         public boolean write(Edit edit, StoredNode stored, JsonNode before, JsonNode after) {
             return edit.writeObject(stored, before, after, (object, old) -> {
+                Map<String, String> spellings = new HashMap<>(0);
                 if (edit.isPartial(after)) {
                     edit.removedFrom(after).forEach(edit::remove);
                 } else {
                     // If the map has changed, remove all stored entries that it lacks, even those hidden by a
                     // constructor.
                     boolean isChanged = old.isObject() && !old.equals(after);
-                    // Reads omit a sum of 0, but it still takes space if a put has set it, so remove it too.
-                    object.children().stream()
-                            .filter(entry -> !after.has(entry.name()) && (isChanged || isZero(entry)))
-                            .forEach(edit::remove);
+                    for (StoredNode entry : object.children()) {
+                        // Reads omit a sum of 0, but it still takes space if a put has set it, so remove it too.
+                        if (!after.has(entry.name())
+                                && (isZero(entry) || (!addSpelling(object, entry, after, spellings) && isChanged))) {
+                            edit.remove(entry);
+                        }
+                    }
                 }
                 boolean hasAdded = false;
                 for (Map.Entry<String, JsonNode> entry : after.properties()) {
                     String key = entry.getKey();
-                    hasAdded |= values.write(edit, object.child(key), old.path(key), entry.getValue());
+                    String name = spellings.getOrDefault(key, key);
+                    JsonNode oldValue = old.has(name) ? old.path(name) : old.path(key);
+                    hasAdded |= values.write(edit, object.child(name), oldValue, entry.getValue());
                 }
                 return edit.renewIfAdded(object, hasAdded);
             });
@@ -301,6 +308,17 @@ sealed interface Shape {
         public void findUndeclared(StoredNode stored, String pattern, Set<String> found) {
             String ofEntry = pattern + "/" + Document.ANY_NAME;
             stored.children().forEach(entry -> values.findUndeclared(entry, ofEntry, found));
+        }
+
+        /** Returns whether an entry holds a key of {@code after} in another spelling, and then notes that spelling. */
+        private boolean addSpelling(StoredNode map, StoredNode entry, JsonNode after, Map<String, String> spellings) {
+            String key = MapKeys.normalize(Jackson.MAPPER, keys, entry.name());
+            if (!after.has(key)) {
+                return false;
+            }
+            StoredNode twin = map.child(key);
+            boolean isTaken = values instanceof Count ? !isZero(twin) : twin.hasValue();
+            return !isTaken && spellings.putIfAbsent(key, entry.name()) == null;
         }
 
         private boolean isZero(StoredNode entry) {

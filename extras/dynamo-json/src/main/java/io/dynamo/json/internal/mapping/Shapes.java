@@ -112,7 +112,7 @@ final class Shapes {
             return of(type.getContentType(), field, place);
         }
         if (isMap(type)) {
-            return new Shape.Entries(of(type.getContentType(), field, place));
+            return new Shape.Entries(type.getKeyType(), of(type.getContentType(), field, place));
         }
         if (type.isArrayType() || (type.isCollectionLikeType() && isInPackage("java.util", type))) {
             if (place == Place.MERGED && !type.isArrayType() && !type.isTypeOrSubTypeOf(Set.class)) {
@@ -230,7 +230,7 @@ final class Shapes {
     private static Shape sumShape(JavaType type, String field) {
         if (isMap(type)) {
             checkOrder(field, type, /* hasNaturalOrder= */ true);
-            return new Shape.Entries(sumShape(type.getContentType(), field));
+            return new Shape.Entries(type.getKeyType(), sumShape(type.getContentType(), field));
         }
         boolean isInt = type.hasRawClass(int.class) || type.hasRawClass(Integer.class);
         if (isInt || type.hasRawClass(long.class) || type.hasRawClass(Long.class)) {
