@@ -37,16 +37,16 @@ final class Router {
      * unreachable ones last. Within each of these parts, the client's zone comes first. A primary that
      * {@linkplain SlowNodes keeps pausing} follows the other primaries, even those in other zones.
      *
-     * @param takesTurns whether the nearest primaries take turns at coming first, except for a slow one. During a turn,
+     * @param rotates whether the nearest primaries take turns at coming first, except for a slow one. During a turn,
      *     all keys prefer the same nodes, so that concurrent calls can be batched into one message
      */
-    List<Address> nodesFor(String store, String key, boolean takesTurns) {
-        return route(store, key, takesTurns).nodes();
+    List<Address> nodesFor(String store, String key, boolean rotates) {
+        return route(store, key, rotates).nodes();
     }
 
     /** Returns {@link #nodesFor} as a route, which also says how many of its first nodes are equally good (or 0). */
-    Route route(String store, String key, boolean takesTurns) {
-        return followsRing ? preferenceRoute(store, key, takesTurns) : new Route(anyNodes(), 0);
+    Route route(String store, String key, boolean rotates) {
+        return followsRing ? preferenceRoute(store, key, rotates) : new Route(anyNodes(), 0);
     }
 
     /**
@@ -54,7 +54,7 @@ final class Router {
      * it, and gives up on a paused sequencer sooner than a client can.
      */
     Route routeOfUpdate(String store, String key) {
-        Route route = route(store, key, /* takesTurns= */ false);
+        Route route = route(store, key, /* rotates= */ false);
         if (route.choices() > 1) {
             channels.slowNodes.demoteFirstIfSlow(route.nodes().subList(0, route.choices()), System.nanoTime());
         }
@@ -62,16 +62,16 @@ final class Router {
     }
 
     /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. Not thread-safe. */
-    Function<String, Route> batchRoutes(String store, boolean takesTurns) {
+    Function<String, Route> batchRoutes(String store, boolean rotates) {
         ClientRing known = ring.currentRing();
         IdentityHashMap<List<Address>, Route> routes = new IdentityHashMap<>();
         KeyHasher hasher = new KeyHasher();
         return key -> routes.computeIfAbsent(
-                followsRing ? known.preferenceList(key, hasher) : known.members(), _ -> route(store, key, takesTurns));
+                followsRing ? known.preferenceList(key, hasher) : known.members(), _ -> route(store, key, rotates));
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */
-    Route preferenceRoute(String store, String key, boolean takesTurns) {
+    Route preferenceRoute(String store, String key, boolean rotates) {
         ClientRing known = ring.currentRing();
         List<Address> nodes = new ArrayList<>(known.preferenceList(key));
         int primaries = Math.min(nodes.size(), ring.replicasOf(store));
@@ -81,7 +81,7 @@ final class Router {
         // The nearest primaries are those in the client's zone, or all primaries if it has none.
         int nearest = localPrimaries > 0 ? localPrimaries : steady;
         long turn = turnOffset + System.nanoTime() / TURN_NANOS;
-        for (int i = 1; takesTurns && i < nearest; i++) {
+        for (int i = 1; rotates && i < nearest; i++) {
             if (rank(nodes.get(i), turn) < rank(nodes.get(0), turn)) {
                 Collections.swap(nodes, 0, i);
             }
@@ -94,7 +94,7 @@ final class Router {
                 && !channels.isDown(ordered.get(choices))) {
             choices++;
         }
-        if (takesTurns && choices > 1) {
+        if (rotates && choices > 1) {
             channels.slowNodes.demoteFirstIfSlow(ordered.subList(0, choices), System.nanoTime());
         }
         return new Route(ordered, choices);

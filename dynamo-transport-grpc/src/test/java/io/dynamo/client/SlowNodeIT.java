@@ -98,7 +98,7 @@ class SlowNodeIT {
         markForGood(0);
 
         last.put("k", "blind", Context.none());
-        last.update("k", old -> Optional.of("updated"));
+        last.put("k", "replaced");
 
         assertThat(nodes.get(0).puts()).hasSize(2);
     }

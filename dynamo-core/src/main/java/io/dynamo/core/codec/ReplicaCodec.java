@@ -341,8 +341,7 @@ final class ReplicaCodec {
                 write,
                 new CoordinatePutRequest.Acks(in.getW(), in.getPw(), in.getDurable(), in.getAwaitsAll()),
                 new Sequencing(
-                        in.hasTicket() ? Optional.of(decode(in.getTicket())) : Optional.empty(),
-                        in.getUnresponsive()));
+                        in.hasTicket() ? Optional.of(decode(in.getTicket())) : Optional.empty(), in.getUnresponsive()));
     }
 
     private static Ticket decode(Wire.Ticket in) {

@@ -203,11 +203,7 @@ final class ForwardRequest extends CoordinatedRequest {
         boolean sent = send(
                 peer,
                 new CoordinatePutRequest(
-                        store.name(),
-                        key.key(),
-                        command.withAttempt(attempt()),
-                        plan.acks(),
-                        sequencing));
+                        store.name(), key.key(), command.withAttempt(attempt()), plan.acks(), sequencing));
         if (sent) {
             sendsToCurrent++;
             wakeIn(

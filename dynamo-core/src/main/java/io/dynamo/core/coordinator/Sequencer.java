@@ -70,14 +70,7 @@ public final class Sequencer {
         /** A caller may give up while its write waits, and retry it. So the write's id must be stored. */
         Write delayed(boolean caughtUp) {
             return new Write(
-                    store,
-                    key,
-                    command.withAttempt(Attempt.FIRST),
-                    plan,
-                    result,
-                    arrivedNanos,
-                    isForwarded,
-                    caughtUp);
+                    store, key, command.withAttempt(Attempt.FIRST), plan, result, arrivedNanos, isForwarded, caughtUp);
         }
 
         void refuse(Optional<VersionSet> current) {
@@ -127,15 +120,7 @@ public final class Sequencer {
             CompletableFuture<CoordinatedWrite> result,
             boolean isForwarded) {
         long nowNanos = coordinator.runtime().nanoTime();
-        Write write = new Write(
-                store,
-                key,
-                command,
-                plan,
-                result,
-                nowNanos,
-                isForwarded,
-                /* isCaughtUp= */ false);
+        Write write = new Write(store, key, command, plan, result, nowNanos, isForwarded, /* isCaughtUp= */ false);
         Peer predecessor = SequencerSelection.otherSideOfMove(coordinator, key);
         if (predecessor == null) {
             decide(write);

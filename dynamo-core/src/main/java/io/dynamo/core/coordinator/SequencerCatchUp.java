@@ -80,7 +80,8 @@ final class SequencerCatchUp extends CoordinatedRequest {
                 .filter(peer -> !peer.isSelf() && peer.isUp())
                 .toList();
         var get = new GetReplicaRequest(store.name(), key.key());
-        var request = new SequencerCatchUp(coordinator, store, key, get, writeNanos, others, all -> all.covers(seen), done);
+        var request =
+                new SequencerCatchUp(coordinator, store, key, get, writeNanos, others, all -> all.covers(seen), done);
         int r = coordinator.routing().quorum(store.name()).r();
         request.isAnyMissing = others.size() + 1 < list.primaryCount()
                 || !coordinator.writeHolders(store.name(), key.partition(), r).isEmpty();
@@ -95,8 +96,7 @@ final class SequencerCatchUp extends CoordinatedRequest {
     private void ask() {
         for (Peer peer : List.copyOf(unanswered)) {
             peer.recordRequest(requests.nanoTime());
-            if (SequencerSelection.silenceLeftNanos(peer, requests.nanoTime()) <= 0
-                    || !send(peer, message)) {
+            if (SequencerSelection.silenceLeftNanos(peer, requests.nanoTime()) <= 0 || !send(peer, message)) {
                 giveUp(peer);
             }
         }

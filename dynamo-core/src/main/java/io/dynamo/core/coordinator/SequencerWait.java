@@ -57,7 +57,9 @@ final class SequencerWait {
     }
 
     private long silenceLeftNanos(long nowNanos) {
-        return silenceNanos + CoordinatedRequest.withMargin(sequencer.distanceNanos()) - sequencer.unresponsiveNanos(nowNanos);
+        return silenceNanos
+                + CoordinatedRequest.withMargin(sequencer.distanceNanos())
+                - sequencer.unresponsiveNanos(nowNanos);
     }
 
     Action onWake(long nowNanos) {
@@ -66,9 +68,7 @@ final class SequencerWait {
         wasLate = isLate;
         if (isLate) {
             return Action.WAIT;
-        } else if (nowNanos - endNanos >= 0
-                || !sequencer.isLinked()
-                || silenceLeftNanos(nowNanos) <= 0) {
+        } else if (nowNanos - endNanos >= 0 || !sequencer.isLinked() || silenceLeftNanos(nowNanos) <= 0) {
             return Action.GIVE_UP;
         } else if (nowNanos - sentNanos >= resendNanos) {
             return Action.RESEND;

@@ -59,7 +59,8 @@ public final class BatchForwarding {
         for (NodeLane lane : lanes.all()) {
             SequencedSet<Caller.Id> served = new LinkedHashSet<>();
             lane.handlers().onKey(CoordinateBatchRequest.class, (caller, _, request) -> {
-                // The network may deliver a batch twice. The copy must not apply a put that was answered as not applied.
+                // The network may deliver a batch twice. The copy must not apply a put that was answered as not
+                // applied.
                 if (served.add(caller.id())) {
                     serve(caller, request);
                 }
@@ -104,13 +105,18 @@ public final class BatchForwarding {
     private CompletableFuture<List<Fate>> forward(
             Peer to, String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {
         NodeLane lane = lanes.of(puts.getFirst().getKey().partition());
-        return requests.runOn(lane, plan.timeoutNanos(), plan.isForClient(), /* isWrite= */ true, result -> {
-            if (requests.isDropped(store, generation)) {
-                result.completeExceptionally(Coordinator.dropped(store));
-            } else {
-                lane.coordinator().forwardBatch(lane.services().policy(store), to, puts, plan, result);
-            }
-        });
+        return requests.runOn(
+                lane,
+                plan.timeoutNanos(),
+                plan.isForClient(),
+                /* isWrite= */ true,
+                result -> {
+                    if (requests.isDropped(store, generation)) {
+                        result.completeExceptionally(Coordinator.dropped(store));
+                    } else {
+                        lane.coordinator().forwardBatch(lane.services().policy(store), to, puts, plan, result);
+                    }
+                });
     }
 
     private void serve(Caller caller, CoordinateBatchRequest request) {

@@ -122,7 +122,8 @@ final class ReplicaRequestHandler {
         handlers.onKey(PollGroupRequest.class, (caller, prefix, poll) -> groups.serve(caller, prefix, poll.cursor()));
         handlers.onKey(PutReplicaRequest.class, this::put);
         handlers.onKey(CoordinatePutRequest.class, this::coordinate);
-        handlers.onKey(EndTurnRequest.class, (_, key, end) -> coordinator.sequencer().endTurn(key, end.caller()));
+        handlers.onKey(
+                EndTurnRequest.class, (_, key, end) -> coordinator.sequencer().endTurn(key, end.caller()));
         handlers.on(ScanRequest.class, this::scan);
         handlers.on(ProbeRequest.class, (caller, probe) -> probe(caller));
     }

@@ -31,7 +31,12 @@ public final class ReplicaProtocol {
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record GetReplicaRequest(
-            String store, byte[] key, Optional<WriteId> retried, Optional<Digest> known, boolean isForMajority, boolean isTakeover)
+            String store,
+            byte[] key,
+            Optional<WriteId> retried,
+            Optional<Digest> known,
+            boolean isForMajority,
+            boolean isTakeover)
             implements Message.KeyRequest {
 
         /** Creates a plain read. */

@@ -70,7 +70,7 @@ class RestoreBesideUpdatesTest {
         Backup.of(node).writeTo(file);
         set("k", "/bad", "1");
 
-        documents().update("k", old -> {
+        WithoutTurn.documents(node, "lists").update("k", old -> {
             assertDoesNotThrow(() -> restore.into(node));
             return old.map(found -> found.add("/views", 1));
         });
@@ -83,7 +83,7 @@ class RestoreBesideUpdatesTest {
         Store<Document> other = node.store("lists", Stores.RESTORED_DOCUMENTS, Document.RECONCILER);
         for (String key : List.of("deleted", "removed")) {
             set(key, "/secret", "1");
-            documents().update(key, old -> {
+            WithoutTurn.documents(node, "lists").update(key, old -> {
                 other.update(
                         key, same -> same.filter(any -> key.equals("removed")).map(it -> it.remove("/secret")));
                 return old.map(found -> found.add("/views", 1).renew(""));
@@ -108,7 +108,7 @@ class RestoreBesideUpdatesTest {
         Backup.of(node).writeTo(file);
         lists.update("k", old -> new Todo("DAMAGED", 1_000_000, Set.of("b", "bad"), Map.of("bad", "2")));
 
-        lists.update("k", old -> {
+        WithoutTurn.update(node, "lists", "k", new Todo("", 0, Set.of(), Map.of()), old -> {
             assertThat(assertDoesNotThrow(() -> restore.into(node)).keys()).isEqualTo(Map.of(REPLACED, 1L));
             assertThat(assertDoesNotThrow(() -> restore.into(node)).keys()).isEqualTo(Map.of(EQUAL, 1L));
             return new Todo(old.title(), old.views() + 1, Set.of("b", "bad", "new"), old.notes());
@@ -130,7 +130,7 @@ class RestoreBesideUpdatesTest {
             Backup.of(node).writeTo(file);
             lists.delete("k");
 
-            lists.update("k", old -> {
+            WithoutTurn.update(node, "lists", "k", new Todo("", 0, Set.of(), Map.of()), old -> {
                 assertThat(assertDoesNotThrow(() -> Restore.from(file).into(node))
                                 .keys())
                         .isEqualTo(Map.of(CREATED, 1L));

@@ -62,7 +62,7 @@ class RestoreListsTest {
     void overwrite_undoesInsertsMovesEditsAndRemovals_butKeepsAConcurrentUpdate() {
         boards.put("k", new Board(List.of("a", "bad"), List.of(new Task(2, 90), new Task(9, 9), new Task(3, 5))));
 
-        boards.update("k", board -> {
+        WithoutTurn.update(node, "boards", "k", new Board(List.of(), List.of()), board -> {
             restoreTwice(REPLACED);
             assertThat(boards.get("k")).contains(SAVED);
             board.log.add("new");

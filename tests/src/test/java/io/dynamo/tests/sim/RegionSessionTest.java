@@ -43,7 +43,7 @@ class RegionSessionTest {
         Counters euLikes = Counters.open(eu, "likes");
         Counters usLikes = Counters.open(us, "likes");
         cluster.distance("eu", "us", Duration.ofMillis(200));
-        cluster.run(Duration.ofSeconds(10));
+        cluster.run(Duration.ofSeconds(20));
         for (int i = 0; i < 10; i++) {
             String key = "user-" + i;
             Function<Option, Optional<String>> note =

@@ -495,8 +495,7 @@ class BatchTest {
                 .isNotEmpty()
                 .allMatch(sent -> sent.is(CoordinateBatchRequest.class));
 
-        assertThat(accounts("c").putAll(entries(20, new Account("y", 100))))
-                .isEqualTo(20);
+        assertThat(accounts("c").putAll(entries(20, new Account("y", 100)))).isEqualTo(20);
 
         assertThat(accounts("b").scan("").map(Map.Entry::getValue)).hasSize(20).containsOnly(new Account("y", 100));
     }

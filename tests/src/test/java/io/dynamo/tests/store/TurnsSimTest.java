@@ -345,9 +345,10 @@ class TurnsSimTest {
         String key = moved.get().orElseThrow();
         assertThat(firstPrimary("c", key)).isEqualTo("c");
 
-        assertOneChain(atOnce(List.of("b", "c"), 1, (node, _) -> pages(node)
-                .async()
-                .update(key, page -> new Page(page.version() + 1), Option.r(1))));
+        assertOneChain(atOnce(
+                List.of("b", "c"),
+                1,
+                (node, _) -> pages(node).async().update(key, page -> new Page(page.version() + 1), Option.r(1))));
     }
 
     private String firstPrimary(String viewer, String key) {

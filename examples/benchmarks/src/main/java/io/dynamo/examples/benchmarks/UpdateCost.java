@@ -1,6 +1,5 @@
 package io.dynamo.examples.benchmarks;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
@@ -8,7 +7,6 @@ import io.dynamo.api.LocalCluster;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.json.Records;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +16,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -119,11 +118,14 @@ public final class UpdateCost {
     }
 
     private void printCpuTime(String route, String unit, List<IntConsumer> calls, int unitsPerCall) {
-        OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        long startNanos = system.getProcessCpuTime();
+        long startNanos = cpuNanos();
         long units = (long) run(calls).length * unitsPerCall;
-        double micros = (system.getProcessCpuTime() - startNanos) / 1e3 / units;
+        double micros = (cpuNanos() - startNanos) / 1e3 / units;
         System.out.printf(Locale.ROOT, "%s: %.0f us of CPU time per %s%n", route, micros, unit);
+    }
+
+    private static long cpuNanos() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 
     private void hotKey(DynamoNode node, List<Dynamo> clients) {
@@ -148,7 +150,10 @@ public final class UpdateCost {
     private static DynamoNode member(int index) {
         return DynamoNode.open(CONFIG.with("node.id", "n" + index)
                 .with("transport.grpc.port", PORT + index)
-                .with("cluster.seeds", "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(PORT, PORT + 1, PORT + 2)));
+                .with(
+                        "cluster.seeds",
+                        String.format(
+                                Locale.ROOT, "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d", PORT, PORT + 1, PORT + 2)));
     }
 
     private void besideAPausingNode() throws IOException, InterruptedException {
@@ -189,7 +194,7 @@ public final class UpdateCost {
         new ProcessBuilder("kill", signal, String.valueOf(process.pid()))
                 .start()
                 .waitFor();
-        Thread.sleep(sleepMillis);
+        LockSupport.parkNanos(Duration.ofMillis(sleepMillis).toNanos());
     }
 
     /** Repeats each call on a thread of its own, and returns all latencies in nanoseconds, sorted. */
