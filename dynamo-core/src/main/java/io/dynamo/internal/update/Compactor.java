@@ -43,7 +43,7 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
     /** Passes the read to {@code then}, compacted if that is due and possible now. */
     <R> Step<R> compact(DecodedRead<V> current, Function<DecodedRead<V>, Step<R>> then) {
         CompactionPolicy policy = writer.compaction;
-        Optional<Document> history = current.history();
+        Optional<Document> history = current.fullHistory();
         if (history.isEmpty()
                 || !policy.shouldCompact(history.get(), current.siblings().lowWatermarkMillis())
                 || policy.isReadingInBackground(update.key)) {
@@ -88,7 +88,7 @@ record Compactor<V>(StoreWriter<V> writer, QueuedOperation<?> update) {
 
     private UnaryOperator<Document> deferredCompaction(CompleteRead all) {
         return DecodedRead.of(writer.store, update.key, all.siblings())
-                .history()
+                .fullHistory()
                 .map(document -> document.compactLater(all.beforeMillis()))
                 .orElse(UnaryOperator.identity());
     }

@@ -11,7 +11,6 @@ import io.dynamo.api.document.DocumentValue;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
-import io.dynamo.spi.internal.ExpiredDocument;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -120,11 +119,9 @@ final class Mutation<V> {
      * not, because its function would have kept the content if it had seen a concurrent renewal.
      */
     private Optional<Document> replaced(Document document, DecodedRead<V> current) {
-        boolean mayHaveExpired = current.value().isEmpty()
-                && !current.siblings().tombstoneMetadata().isEmpty();
-        Optional<Document> history = mayHaveExpired && document.isPendingPut()
-                ? ExpiredDocument.mergeInto(current.history(), current.siblings())
-                : current.history();
+        boolean isCreatingPut =
+                current.value().isEmpty() && current.fullHistory().isPresent() && document.isPendingPut();
+        Optional<Document> history = isCreatingPut ? current.fullHistory() : current.history();
         return history.map(Document::clear);
     }
 

@@ -138,6 +138,18 @@ class DeleteAndExpiryTest {
         assertThat(counters(large).get("k")).isEqualTo(1);
     }
 
+    @Test
+    void record_thatIsPutAfterEachExpiry_doesNotGrow() {
+        Store<Document> documents = cluster.open(small).store("things", Document.CODEC, Document.RECONCILER);
+        Records<Session> sessions = sessions(large);
+        for (int i = 0; i < 60; i++) {
+            cluster.run(Duration.ofSeconds(5));
+            sessions.put("k", ALICE, Option.expiresAfter(Duration.ofSeconds(2)));
+        }
+
+        assertThat(documents.get("k").value().orElseThrow().uncompacted()).isLessThan(50);
+    }
+
     private void renewOnOneSide() {
         sessions(large).put("k", ALICE, BRIEF, Option.w(3));
         partition();
