@@ -57,7 +57,7 @@ final class SiblingExpiry {
         long end = value.ownEndMillis();
         for (Version other : writes) {
             Lifetime chosen = other.lifetime();
-            if (hasMissed(chosen, lifetime) || (lifetime.isInherited() && !isOver(chosen, lifetime.previous()))) {
+            if (endsMissed(chosen, lifetime) || (lifetime.isInherited() && !isOver(chosen, lifetime.previous()))) {
                 end = Math.min(end, limit(value, other.expiresAtMillis(), chosen.rank()));
             }
             Lifetime.End previous = chosen.previous();
@@ -72,6 +72,11 @@ final class SiblingExpiry {
     /** Returns whether a life began with a call by key that found no value, although an older life existed. */
     private static boolean hasMissed(Lifetime younger, Lifetime older) {
         return !younger.isCutShort() && older.beganMillis() < younger.beganMillis() && !older.equals(Lifetime.UNKNOWN);
+    }
+
+    /** A default lifetime that was taken after a delete has the rank of that delete, but does not end a blind put. */
+    private static boolean endsMissed(Lifetime younger, Lifetime older) {
+        return hasMissed(younger, older) && (older.rank() >= 0 || younger.rank() >= younger.beganMillis());
     }
 
     /** Returns whether an expiry was merely kept in a life that has since ended, by the same choice or a later one. */

@@ -76,7 +76,7 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
             PlantedBug.named("an older sibling outlives the value that has overruled it")
-                    .in("SiblingExpiry", "hasMissed(chosen, lifetime) || ", "")
+                    .in("SiblingExpiry", "endsMissed(chosen, lifetime) || ", "")
                     .in("SiblingExpiry", "return writtenMillis(sibling) < endMillis;", "return false;")
                     .breaks("ONLY_ABSENT")
                     .inProfile("swarm")

@@ -4,17 +4,22 @@ import static io.dynamo.tests.scripted.TestCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Claims;
+import io.dynamo.api.Codec;
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.inspect.NodeInspector;
 import io.dynamo.core.versioning.Version;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
+import io.dynamo.testkit.SimulatedCluster;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -187,6 +192,25 @@ class SiblingExpiryTest {
     private static void assertRestored(TestCluster cluster) {
         cluster.time.run(SECOND.multipliedBy(3));
         NODES.forEach(id -> assertThat(cluster.values(id, "k")).hasSize(2).contains("brief"));
+    }
+
+    @Test
+    void blindPut_isNotEndedByTheDefaultLifetimeOfAnUpdateThatHasMissedIt() {
+        DynamoConfig config = DynamoConfig.empty().with("cluster.partitions", 8).with("stores.s.expires-after", "30s");
+        SimulatedCluster cluster = SimulatedCluster.start(5, 5, config);
+        List<String> nodes = NodeInspector.of(cluster.node("a")).place("s", "k").preferenceList();
+        Store<String> large = cluster.node(nodes.get(0)).store("s", Codec.utf8(), String::concat);
+        Store<String> small = cluster.node(nodes.get(2)).store("s", Codec.utf8(), String::concat);
+        large.delete("k", large.put("k", "deleted", Context.none()).context(), Option.w(3));
+        cluster.isolate(nodes.get(2), nodes.get(3));
+        cluster.run(Duration.ofSeconds(5));
+        large.put("k", "year", Context.none(), Option.expiresAfter(Duration.ofDays(365)));
+        cluster.run(SECOND);
+        small.update("k", _ -> Optional.of("edit"));
+        cluster.heal();
+
+        cluster.run(Duration.ofSeconds(40));
+        assertThat(large.get("k").siblings()).containsExactlyInAnyOrder("year", "edit");
     }
 
     @Test
