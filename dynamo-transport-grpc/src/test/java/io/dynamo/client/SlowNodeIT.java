@@ -110,8 +110,8 @@ class SlowNodeIT {
         channels.slowNodes.recordLongPause(address(node), laterNanos, true);
     }
 
-    private Address first(boolean takesTurns) {
-        return client.connection.router.nodesFor("s", "k", takesTurns).get(0);
+    private Address first(boolean rotates) {
+        return client.connection.router.nodesFor("s", "k", rotates).get(0);
     }
 
     @Test
