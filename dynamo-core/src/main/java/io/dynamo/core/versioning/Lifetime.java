@@ -12,15 +12,19 @@ package io.dynamo.core.versioning;
  *     and was given no expiry makes the weakest choice, whose rank is the negated time, so that the earliest of them wins
  * @param isInherited whether the write has kept the expiry that it found, rather than set one
  * @param previous the expiry that has ended an earlier life of the key
+ * @param isBinding whether its expiry also ends the values that its writers have missed. That holds for each life that
+ *     expires, unless it began in a set of format 2: the siblings stored there may have outlived it already
  */
-public record Lifetime(long beganMillis, boolean isCutShort, long rank, boolean isInherited, End previous) {
+public record Lifetime(
+        long beganMillis, boolean isCutShort, long rank, boolean isInherited, End previous, boolean isBinding) {
     /** For deletes, and for values that were stored without a lifetime. Such a value extends all its siblings. */
-    public static final Lifetime UNKNOWN = new Lifetime(0, false, 0, false, End.NONE);
+    public static final Lifetime UNKNOWN = new Lifetime(0, false, 0, false, End.NONE, false);
 
     private static final int INHERITED = 1;
     private static final int NEGATIVE_RANK = 2;
     private static final int HAS_PREVIOUS = 4;
     private static final int CUT_SHORT = 8;
+    private static final int BINDING = 16;
 
     /** An expiry, and the rank of its choice. */
     public record End(long millis, long rank) {
@@ -43,7 +47,8 @@ public record Lifetime(long beganMillis, boolean isCutShort, long rank, boolean 
         out.u8((isInherited ? INHERITED : 0)
                 | (rank < 0 ? NEGATIVE_RANK : 0)
                 | (hasPrevious ? HAS_PREVIOUS : 0)
-                | (isCutShort ? CUT_SHORT : 0));
+                | (isCutShort ? CUT_SHORT : 0)
+                | (isBinding ? BINDING : 0));
         out.zigzag(baseMillis - beganMillis).zigzag(baseMillis - Math.abs(rank));
         if (hasPrevious) {
             out.zigzag(baseMillis - previous.millis).zigzag(previous.rank);
@@ -57,7 +62,7 @@ public record Lifetime(long beganMillis, boolean isCutShort, long rank, boolean 
         boolean isNegative = (flags & NEGATIVE_RANK) != 0;
         boolean hasPrevious = (flags & HAS_PREVIOUS) != 0;
         End previous = hasPrevious ? new End(baseMillis - in.zigzag(), in.zigzag()) : End.NONE;
-        if (flags > (INHERITED | NEGATIVE_RANK | HAS_PREVIOUS | CUT_SHORT)
+        if (flags > (INHERITED | NEGATIVE_RANK | HAS_PREVIOUS | CUT_SHORT | BINDING)
                 || magnitude < (isNegative ? 1 : 0)
                 || (hasPrevious && previous.equals(End.NONE))) {
             throw in.malformed("a lifetime that is not in normal form");
@@ -67,7 +72,8 @@ public record Lifetime(long beganMillis, boolean isCutShort, long rank, boolean 
                 (flags & CUT_SHORT) != 0,
                 isNegative ? -magnitude : magnitude,
                 (flags & INHERITED) != 0,
-                previous);
+                previous,
+                (flags & BINDING) != 0);
     }
 
     /** Returns the lifetime as bytes, for a message. */

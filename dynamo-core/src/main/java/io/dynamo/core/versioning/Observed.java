@@ -43,6 +43,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         long endMillis = 0;
         long beganMillis = Long.MAX_VALUE;
         boolean isCutShort = false;
+        boolean isBinding = false;
         long rank = Long.MIN_VALUE;
         long deletedMillis = 0;
         Lifetime.End previous = Lifetime.End.NONE;
@@ -54,6 +55,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
             previous = previous.max(lifetime.previous());
             if (nowMillis < ends[i]) {
                 endMillis = Math.max(endMillis, ends[i]);
+                isBinding = lifetime.beganMillis() < beganMillis ? lifetime.isBinding() : isBinding;
                 beganMillis = Math.min(beganMillis, lifetime.beganMillis());
                 isCutShort |= lifetime.isCutShort();
                 rank = Math.max(rank, lifetime.rank());
@@ -64,8 +66,8 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
             }
         }
         Lifetime combined = endMillis == 0
-                ? new Lifetime(0, false, deletedMillis, false, previous)
-                : new Lifetime(beganMillis, isCutShort, rank, false, previous);
+                ? new Lifetime(0, false, deletedMillis, false, previous, false)
+                : new Lifetime(beganMillis, isCutShort, rank, false, previous, isBinding);
         return new Observed(timestamp, precedence, endMillis, combined);
     }
 
@@ -92,7 +94,9 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
                 : hasSeenNoChoice ? -nowMillis : lifetime.rank();
         boolean isCutShort = (isAlive && (isShortened || lifetime.isCutShort()))
                 || (!isKept && target == Target.SEEN && endOf(expiry, nowMillis) != Long.MAX_VALUE);
-        return new Lifetime(beganMillis, isCutShort, rank, isKept, lifetime.previous());
+        boolean isBinding =
+                endOf(expiry, nowMillis) != Long.MAX_VALUE && (!isAlive || isShortened || lifetime.isBinding());
+        return new Lifetime(beganMillis, isCutShort, rank, isKept, lifetime.previous(), isBinding);
     }
 
     /** Returns what the writer has seen once its write has succeeded. */
@@ -101,7 +105,7 @@ public record Observed(long timestamp, long precedence, long endMillis, Lifetime
         long highest = Math.max(write.seenTimestamp(), writtenTimestamp);
         long winning = write.precedence() == 0 ? highest : write.precedence();
         return write.value() == null
-                ? new Observed(highest, winning, 0, new Lifetime(0, false, nowMillis, false, Lifetime.End.NONE))
+                ? new Observed(highest, winning, 0, new Lifetime(0, false, nowMillis, false, Lifetime.End.NONE, false))
                 : new Observed(highest, winning, endOf(write.expiry(), nowMillis), write.lifetime());
     }
 

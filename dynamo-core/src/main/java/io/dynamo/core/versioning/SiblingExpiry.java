@@ -76,12 +76,16 @@ final class SiblingExpiry {
 
     /** A default lifetime that was taken after a delete has the rank of that delete, but does not end a blind put. */
     private static boolean endsMissed(Lifetime younger, Lifetime older) {
-        return hasMissed(younger, older) && (older.rank() >= 0 || younger.rank() >= younger.beganMillis());
+        return younger.isBinding()
+                && hasMissed(younger, older)
+                && (older.rank() >= 0 || younger.rank() >= younger.beganMillis());
     }
 
     /** Returns whether an expiry was merely kept in a life that has since ended, by the same choice or a later one. */
     private static boolean isOver(Lifetime kept, Lifetime.End end) {
-        return kept.isInherited() && kept.beganMillis() < end.millis() && kept.rank() <= end.rank();
+        return kept.isInherited()
+                && kept.beganMillis() < end.millis()
+                && (kept.rank() <= end.rank() || !kept.isBinding());
     }
 
     private static long limit(Version value, long chosenMillis, long rank) {
@@ -94,7 +98,7 @@ final class SiblingExpiry {
         Lifetime shorter = value.lifetime();
         if ((longer.isInherited() || hasMissed(shorter, longer)) && longer.rank() < shorter.rank()) {
             // The sibling is overruled, so it normally lives longer only if it was written after the value's end.
-            return writtenMillis(sibling) < endMillis;
+            return shorter.isBinding() && writtenMillis(sibling) < endMillis;
         }
         // If the sibling's life is the older one, the value's writer has cut it short or has never seen it. Only the
         // sibling's choice of its expiry can then have extended the value, unless its writer has made no choice either.

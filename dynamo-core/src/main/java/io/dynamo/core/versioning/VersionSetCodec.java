@@ -14,12 +14,14 @@ import java.util.List;
  *       {@linkplain CausalContext detached dots}. Dots refer to actors by index.
  *   <li>A set is the format number, its context, and its versions. Each has a dot, timestamp, expiry, write id and
  *       kind, followed by its {@link Lifetime}, its precedence, and the value or the {@linkplain Version tombstone
- *       metadata}, if the kind says so. A set without lifetimes and precedences has format 1.
+ *       metadata}, if the kind says so. A set without lifetimes and precedences has format 1, and one without a
+ *       {@linkplain Lifetime#isBinding binding} lifetime has format 2.
  * </ul>
  */
 public final class VersionSetCodec {
 
-    private static final int FORMAT = 2;
+    private static final int FORMAT = 3;
+    private static final int FORMAT_WITHOUT_BINDING = 2;
     private static final int FORMAT_WITHOUT_FLAGS = 1;
     private static final int TOMBSTONE = 0;
     private static final int VALUE = 1;
@@ -53,12 +55,15 @@ public final class VersionSetCodec {
     }
 
     private static int formatOf(VersionSet set) {
+        int format = FORMAT_WITHOUT_FLAGS;
         for (int i = 0; i < set.versions().size(); i++) {
-            if (flagsOf(set.versions().get(i)) != 0) {
+            Version version = set.versions().get(i);
+            if (version.lifetime().isBinding()) {
                 return FORMAT;
             }
+            format = flagsOf(version) != 0 ? FORMAT_WITHOUT_BINDING : format;
         }
-        return FORMAT_WITHOUT_FLAGS;
+        return format;
     }
 
     private static int flagsOf(Version version) {
@@ -110,8 +115,8 @@ public final class VersionSetCodec {
     public static VersionSet decode(Slice bytes) {
         Bytes.Reader in = new Bytes.Reader(bytes.array(), bytes.from(), bytes.from() + bytes.length());
         int format = in.u8();
-        if (format != FORMAT && format != FORMAT_WITHOUT_FLAGS) {
-            throw in.malformed("not format " + FORMAT_WITHOUT_FLAGS + " or " + FORMAT + " of a version set");
+        if (format < FORMAT_WITHOUT_FLAGS || format > FORMAT) {
+            throw in.malformed("not format " + FORMAT_WITHOUT_FLAGS + " to " + FORMAT + " of a version set");
         }
         Actor[] actors = readActors(in);
         CausalContext context = readContext(in, actors);

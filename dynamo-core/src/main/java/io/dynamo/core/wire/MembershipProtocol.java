@@ -63,7 +63,7 @@ public final class MembershipProtocol {
             implements Message.Notice {
 
         /** The protocol version of this code. */
-        public static final int PROTOCOL = 21;
+        public static final int PROTOCOL = 22;
 
         /**
          * The state of a node's data directory. Peers use it to detect that a directory was replaced by an old copy.

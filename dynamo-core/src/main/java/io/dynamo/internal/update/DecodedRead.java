@@ -25,7 +25,8 @@ record DecodedRead<V>(
         Optional<Document> history = value.orElse(null) instanceof DocumentValue<?> held
                 ? Optional.of(held.document())
                 : TombstoneMetadata.mergedDocument(siblings);
-        boolean mayHaveExpired = value.isEmpty() && !siblings.tombstoneMetadata().isEmpty();
+        boolean mayHaveExpired =
+                value.isEmpty() && !siblings.tombstoneMetadata().isEmpty();
         return new DecodedRead<>(
                 read, value, history, mayHaveExpired ? ExpiredDocument.mergeInto(history, siblings) : history);
     }

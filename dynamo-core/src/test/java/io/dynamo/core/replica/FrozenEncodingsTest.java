@@ -101,7 +101,8 @@ class FrozenEncodingsTest {
     @Test
     void versionSet_withALifetimeAndAPrecedence_isRead() {
         VersionSet set = VersionSetCodec.decode(Frozen.bytes(SECOND_RELEASE, "version-set-lifetimes"));
-        Lifetime kept = new Lifetime(MILLIS - 9, true, -MILLIS, true, new Lifetime.End(MILLIS - 300, MILLIS - 500));
+        Lifetime kept =
+                new Lifetime(MILLIS - 9, true, -MILLIS, true, new Lifetime.End(MILLIS - 300, MILLIS - 500), false);
 
         assertVersions(
                 set,

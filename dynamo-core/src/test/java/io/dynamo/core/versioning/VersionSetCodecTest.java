@@ -25,7 +25,15 @@ class VersionSetCodecTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"empty", "one-value", "siblings-and-gaps", "tombstone-metadata", "lifetimes", "largest-numbers"})
+            strings = {
+                "empty",
+                "one-value",
+                "siblings-and-gaps",
+                "tombstone-metadata",
+                "lifetimes",
+                "binding-lifetime",
+                "largest-numbers"
+            })
     void set_matchesItsGoldenBytes(String name) {
         VersionSet set = goldenSets(name);
         byte[] golden = Golden.check("version-set-" + name, set.encoded());
@@ -59,10 +67,15 @@ class VersionSetCodecTest {
                         CausalContext.EMPTY,
                         List.of(new Version(
                                 new Dot(A, 1), 7, 0, id, null, Slice.of(new byte[] {'r'}), Lifetime.UNKNOWN, 7)));
-            case "lifetimes" -> {
+            case "lifetimes", "binding-lifetime" -> {
                 long millis = id.epochMillis();
-                Lifetime kept =
-                        new Lifetime(millis - 9, true, -millis, true, new Lifetime.End(millis - 300, millis - 500));
+                Lifetime kept = new Lifetime(
+                        millis - 9,
+                        true,
+                        -millis,
+                        true,
+                        new Lifetime.End(millis - 300, millis - 500),
+                        name.startsWith("binding"));
                 Slice value = Slice.of(new byte[] {'v'});
                 yield VersionSet.of(
                         CausalContext.EMPTY,
@@ -82,6 +95,41 @@ class VersionSetCodecTest {
                                 (byte[]) null)));
             default -> throw new IllegalArgumentException(name);
         };
+    }
+
+    /** In format 2, a put with a context has the lifetime that a call by key has now, except that it is not binding. */
+    @ParameterizedTest
+    @CsvSource({"false, 2, true", "true, 3, false"})
+    void laterBriefSibling_endsAPermanentOne_onlyInTheNewFormat(boolean isBinding, byte format, boolean survives) {
+        Slice value = Slice.of(new byte[] {'v'});
+        Lifetime.End none = Lifetime.UNKNOWN.previous();
+        Lifetime permanent = new Lifetime(1_000, false, 1_000, false, none, false);
+        Lifetime brief = new Lifetime(1_050, false, 1_050, false, none, isBinding);
+        byte[] stored = VersionSetCodec.encode(VersionSet.of(
+                CausalContext.EMPTY,
+                List.of(
+                        new Version(
+                                new Dot(A, 1),
+                                1_000 << 16,
+                                0,
+                                new WriteId(1_000, 1),
+                                value,
+                                null,
+                                permanent,
+                                1_000 << 16),
+                        new Version(
+                                new Dot(A, 2),
+                                1_050 << 16,
+                                2_050,
+                                new WriteId(1_050, 2),
+                                value,
+                                null,
+                                brief,
+                                1_050 << 16))));
+
+        assertThat(stored[0]).isEqualTo(format);
+        assertThat(VersionSetCodec.decode(Slice.of(stored)).asOf(5_000).hasValue())
+                .isEqualTo(survives);
     }
 
     /** An actor without a dot would be a second form of the same set: replicas that agree would look different. */
@@ -126,9 +174,9 @@ class VersionSetCodecTest {
     @Test
     void set_ofAnotherFormat_isRefused() {
         byte[] bytes = VersionSet.EMPTY.encoded().clone();
-        bytes[0] = 3;
+        bytes[0] = 4;
 
-        assertRefused(bytes, "not format 1 or 2");
+        assertRefused(bytes, "not format 1 to 3");
     }
 
     @Test

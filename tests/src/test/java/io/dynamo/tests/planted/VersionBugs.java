@@ -77,7 +77,10 @@ final class VersionBugs {
                     .failsTest("SiblingExpiryTest", "siblings_expireWithTheLast_forEveryReader"),
             PlantedBug.named("an older sibling outlives the value that has overruled it")
                     .in("SiblingExpiry", "endsMissed(chosen, lifetime) || ", "")
-                    .in("SiblingExpiry", "return writtenMillis(sibling) < endMillis;", "return false;")
+                    .in(
+                            "SiblingExpiry",
+                            "return shorter.isBinding() && writtenMillis(sibling) < endMillis;",
+                            "return false;")
                     .breaks("ONLY_ABSENT")
                     .inProfile("swarm")
                     .failsTest(

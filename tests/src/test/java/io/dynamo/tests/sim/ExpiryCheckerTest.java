@@ -58,7 +58,7 @@ class ExpiryCheckerTest {
                 new WriteId(now, number),
                 Slice.of(TestValues.of(key, number).getBytes(StandardCharsets.UTF_8)),
                 null,
-                new Lifetime(now, false, now, false, Lifetime.UNKNOWN.previous()),
+                new Lifetime(now, false, now, false, Lifetime.UNKNOWN.previous(), true),
                 timestamp);
         ledger.enter("a", key, VersionSet.of(CausalContext.of(List.of(dot), List.of()), List.of(version)));
         return version;
