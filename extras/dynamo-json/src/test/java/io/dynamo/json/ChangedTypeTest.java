@@ -155,7 +155,11 @@ class ChangedTypeTest {
                 arguments(new AsFlag(null), "5"),
                 arguments(new AsUuid(null), "'AAAAAAAAAAAAAAAAAAAAAA=='"),
                 arguments(new AsState(null), "1"),
-                arguments(new AsState(null), "'1'"),
+                arguments(new AsState(null), "'1'"));
+    }
+
+    static Stream<Arguments> lossyTimesAndKeys() {
+        return Stream.of(
                 arguments(new AsInstant(null), "1767225600000"),
                 arguments(new AsInstant(null), "1.7672256E12"),
                 arguments(new AsDuration(null), "30000"),
@@ -182,7 +186,7 @@ class ChangedTypeTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"lossy", "lossyInRecords"})
+    @MethodSource({"lossy", "lossyTimesAndKeys", "lossyInRecords"})
     void records_valueThatWouldChange_isUnreadable(Record newer, String stored) {
         assertThatThrownBy(() -> read(newer, stored))
                 .isInstanceOf(ValueException.class)
@@ -191,7 +195,7 @@ class ChangedTypeTest {
     }
 
     @ParameterizedTest
-    @MethodSource("lossy")
+    @MethodSource({"lossy", "lossyTimesAndKeys"})
     void codec_valueThatWouldChange_isUnreadable(Record newer, String stored) {
         assertThatThrownBy(() -> decode(newer, stored)).isInstanceOf(JacksonException.class);
     }
