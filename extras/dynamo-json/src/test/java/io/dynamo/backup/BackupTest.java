@@ -421,7 +421,7 @@ class BackupTest {
 
             // An increment reads the counter before the second restore, and writes it afterwards.
             List<Restore.Summary> summaries = new ArrayList<>();
-            a.store("likes", Document.CODEC, Document.RECONCILER).update("k", old -> {
+            WithoutTurn.documents(a, "likes").update("k", old -> {
                 assertThatNoException().isThrownBy(() -> summaries.add(restore.into(a)));
                 return Optional.of(old.orElseThrow().add(Document.path("", "count"), 1));
             });

@@ -74,7 +74,7 @@ class OverlappingCommandsTest {
         Restore restore = Restore.from(file).store("views").overwrite().fullSpeed();
         DocumentRestore slower = new DocumentRestore();
 
-        views.update("k", old -> {
+        WithoutTurn.documents(node, "views").update("k", old -> {
             assertDoesNotThrow(() -> restore.into(node));
             return old.map(damaged -> slower.change(damaged, saved));
         });

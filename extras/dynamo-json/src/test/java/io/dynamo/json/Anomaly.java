@@ -12,7 +12,6 @@ enum Anomaly {
     EDIT_IS_AN_INSERT("Editing an element of a set, or of a list without `@Id`, removes it and inserts another"),
     MOVE_IS_AN_INSERT("Moving an element of a list without `@Id` inserts it again"),
     ROTATION_IS_AN_APPEND("If two calls move the first element of a list without `@Id` to its end"),
-    PUTS_INSERT_ONCE("If two puts insert equal elements into a list"),
     FUNCTION_SEES_OLD_RECORD("A function does not see the concurrent change");
 
     final String sentence;

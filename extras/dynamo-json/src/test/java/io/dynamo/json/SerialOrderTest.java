@@ -96,11 +96,8 @@ class SerialOrderTest {
         Set<Anomaly> possible = EnumSet.noneOf(Anomaly.class);
         Stream.of(a, b).forEach(call -> possible.addAll(call.anomalies()));
         if (a.kind() == Kind.PUT && b.kind() == Kind.PUT) {
-            if (a.state().equals(b.state())) {
-                // Equal puts count once, without exception.
-                return false;
-            }
-            possible.add(Anomaly.PUTS_INSERT_ONCE);
+            // Equal puts count once, without exception.
+            return false;
         }
         // An anomaly counts if the result would be unexplained without it.
         boolean isExplained = isSerial(start, a, b, result, possible);
@@ -137,12 +134,11 @@ class SerialOrderTest {
 
     private static boolean isSerial(
             JsonNode start, RecordCalls.Call a, RecordCalls.Call b, JsonNode result, Set<Anomaly> allowed) {
-        boolean insertsOnce = allowed.contains(Anomaly.PUTS_INSERT_ONCE);
-        return matches(b.model(a.model(start, allowed), allowed), result, insertsOnce)
-                || matches(a.model(b.model(start, allowed), allowed), result, insertsOnce);
+        return matches(b.model(a.model(start, allowed), allowed), result)
+                || matches(a.model(b.model(start, allowed), allowed), result);
     }
 
-    private static boolean matches(JsonNode expected, JsonNode actual, boolean mayLackADuplicate) {
+    private static boolean matches(JsonNode expected, JsonNode actual) {
         if (expected == FieldType.ANY) {
             return !actual.isMissingNode();
         }
@@ -150,20 +146,10 @@ class SerialOrderTest {
             return expected.equals(actual);
         }
         if (expected.size() != actual.size()) {
-            return mayLackADuplicate && expected.isArray() && lacksADuplicate(expected, actual);
+            return false;
         }
         return expected.isArray()
-                ? IntStream.range(0, expected.size())
-                        .allMatch(i -> matches(expected.get(i), actual.get(i), mayLackADuplicate))
-                : expected.propertyStream()
-                        .allMatch(each -> matches(each.getValue(), actual.path(each.getKey()), mayLackADuplicate));
-    }
-
-    private static boolean lacksADuplicate(JsonNode expected, JsonNode actual) {
-        return IntStream.range(0, expected.size()).anyMatch(index -> {
-            List<JsonNode> rest = new ArrayList<>(expected.valueStream().toList());
-            return rest.contains(rest.remove(index))
-                    && rest.equals(actual.valueStream().toList());
-        });
+                ? IntStream.range(0, expected.size()).allMatch(i -> matches(expected.get(i), actual.get(i)))
+                : expected.propertyStream().allMatch(each -> matches(each.getValue(), actual.path(each.getKey())));
     }
 }

@@ -101,7 +101,7 @@ final class Position implements Comparable<Position> {
         } else {
             prefix = low == null ? new Position(Math.min(high.at(0) - 1, -millis)) : low.prefixTowards(high);
         }
-        long hash = (name.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - HASH_BITS); // Fibonacci hashing
+        int hash = (name.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - HASH_BITS); // Fibonacci hashing
         long serial = low != null && high != null && prefix.levels.length > DEEP_LEVEL
                 ? Math.max(low.serial(), high.serial()) + 1
                 : 0;
