@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A value is read back as it was written, whatever {@code JsonInclude} would leave out. */
 class OmittedFieldTest {
     @JsonInclude(Include.NON_EMPTY)
+    @SuppressWarnings("ArrayRecordComponent") // an empty array must be stored too
     record Contact(String phone, List<String> tags, Set<String> roles, Map<String, String> links, int[] codes) {}
 
     @JsonInclude(Include.NON_DEFAULT)
