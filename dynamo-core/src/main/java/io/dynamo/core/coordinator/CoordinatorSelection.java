@@ -37,17 +37,6 @@ final class CoordinatorSelection {
         return ordered.toArray(Peer[]::new);
     }
 
-    /** Returns the candidates for an update that has given up its sequencer, so that it does not wait for it again. */
-    static Peer[] withSilentLast(Peer[] candidates, long nowNanos) {
-        List<Peer> ordered = new ArrayList<>(candidates.length);
-        List<Peer> silent = new ArrayList<>(1);
-        for (Peer peer : candidates) {
-            (SequencerSelection.silenceLeftNanos(peer, nowNanos) > 0 ? ordered : silent).add(peer);
-        }
-        ordered.addAll(silent);
-        return ordered.toArray(Peer[]::new);
-    }
-
     private static boolean isHealthyOther(Peer peer) {
         return !peer.isSelf() && peer.isUp();
     }

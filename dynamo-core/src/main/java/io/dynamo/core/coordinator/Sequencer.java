@@ -46,6 +46,7 @@ public final class Sequencer {
     /**
      * The write of an update.
      *
+     * @param wasMoving whether its partition was moving when it arrived
      * @param isForwarded whether its sender can try another node if this one has no room
      * @param isCaughtUp whether a {@link SequencerCatchUp} has succeeded for it
      */
@@ -56,6 +57,7 @@ public final class Sequencer {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             long arrivedNanos,
+            boolean wasMoving,
             boolean isForwarded,
             boolean isCaughtUp) {
 
@@ -70,7 +72,15 @@ public final class Sequencer {
         /** A caller may give up while its write waits, and retry it. So the write's id must be stored. */
         Write delayed(boolean caughtUp) {
             return new Write(
-                    store, key, command.withAttempt(Attempt.FIRST), plan, result, arrivedNanos, isForwarded, caughtUp);
+                    store,
+                    key,
+                    command.withAttempt(Attempt.FIRST),
+                    plan,
+                    result,
+                    arrivedNanos,
+                    wasMoving,
+                    isForwarded,
+                    caughtUp);
         }
 
         void refuse(Optional<VersionSet> current) {
@@ -98,7 +108,7 @@ public final class Sequencer {
             WritePlan plan,
             CompletableFuture<CoordinatedWrite> result,
             Peer[] candidates) {
-        Peer chosen = SequencerSelection.responsive(coordinator, key);
+        Peer chosen = SequencerSelection.of(coordinator, key);
         if (chosen == null || (chosen.isSelf() && candidates.length > 0)) {
             return false;
         } else if (chosen.isSelf()) {
@@ -120,7 +130,16 @@ public final class Sequencer {
             CompletableFuture<CoordinatedWrite> result,
             boolean isForwarded) {
         long nowNanos = coordinator.runtime().nanoTime();
-        Write write = new Write(store, key, command, plan, result, nowNanos, isForwarded, /* isCaughtUp= */ false);
+        Write write = new Write(
+                store,
+                key,
+                command,
+                plan,
+                result,
+                nowNanos,
+                coordinator.primaries().isMoving(key),
+                isForwarded,
+                /* isCaughtUp= */ false);
         Peer predecessor = SequencerSelection.otherSideOfMove(coordinator, key);
         if (predecessor == null) {
             decide(write);
@@ -176,14 +195,16 @@ public final class Sequencer {
         return false;
     }
 
-    /**
-     * Returns whether the sender may be in another phase of a membership change, so that it must choose again. If that
-     * goes on for half of the update's time, they disagree about a failure instead, and the update goes on here.
-     */
+    /** Returns whether the sender may be in another phase of a membership change, so that it must choose again. */
     private boolean isMisrouted(Write write) {
-        return coordinator.routing().movingList(write.key.partition()) != null
+        return (write.wasMoving || coordinator.primaries().isMoving(write.key))
                 && !coordinator.isSequencerOf(write.key)
-                && write.ticket().waitedNanos() < write.plan.timeoutNanos();
+                && mayChooseAgain(write.plan);
+    }
+
+    /** After half of an update's time, two nodes disagree about a failure rather than about a phase. */
+    static boolean mayChooseAgain(WritePlan plan) {
+        return plan.sequencing().ticket().orElseThrow().waitedNanos() < plan.timeoutNanos();
     }
 
     private void coordinate(Write write) {

@@ -14,31 +14,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SequencerSelection {
 
-    /** An update goes on without a nearby sequencer that has answered nothing for this long. */
+    /** A nearby node that has answered nothing for this long is passed over, well before it counts as down. */
     static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
     private SequencerSelection() {}
 
     /** Returns the sequencer; that of another region if this one has no healthy primary, and null if none has. */
     static @Nullable Peer of(Coordinator coordinator, StoredKey key) {
-        return first(PreferenceList.of(coordinator.routing(), key.store(), key.partition()), coordinator::storageOf);
+        return first(coordinator, PreferenceList.of(coordinator.routing(), key.store(), key.partition()));
     }
 
-    /** Returns {@link #responsive} on any thread, without regard to this node's own storage. */
+    /** Returns {@link #of} on any thread, without regard to this node's own storage. */
     public static @Nullable Peer likely(RoutingTable routing, StoredKey key, long nowNanos) {
-        Peer chosen = first(PreferenceList.of(routing, key.store(), key.partition()), Peer::storage);
-        return chosen != null && silenceLeftNanos(chosen, nowNanos) > 0 ? chosen : null;
-    }
-
-    /** Returns the sequencer, unless it has stopped answering. */
-    static @Nullable Peer responsive(Coordinator coordinator, StoredKey key) {
-        return ifResponsive(coordinator, of(coordinator, key));
+        return first(PreferenceList.of(routing, key.store(), key.partition()), Peer::storage, nowNanos);
     }
 
     /** Returns the other node that is, or was, the sequencer in another phase of a membership change; normally null. */
     static @Nullable Peer otherSideOfMove(Coordinator coordinator, StoredKey key) {
         PreferenceList moving = PreferenceList.moving(coordinator.routing(), key.store(), key.partition());
-        Peer other = moving == null ? null : ifResponsive(coordinator, first(moving, coordinator::storageOf));
+        Peer other = moving == null ? null : first(coordinator, moving);
         return other == null || other.isSelf() ? null : other;
     }
 
@@ -49,15 +43,17 @@ public final class SequencerSelection {
                 - peer.unresponsiveNanos(nowNanos);
     }
 
-    private static @Nullable Peer ifResponsive(Coordinator coordinator, @Nullable Peer peer) {
-        return peer != null && silenceLeftNanos(peer, coordinator.runtime().nanoTime()) > 0 ? peer : null;
+    private static @Nullable Peer first(Coordinator coordinator, PreferenceList list) {
+        return first(list, coordinator::storageOf, coordinator.runtime().nanoTime());
     }
 
-    private static @Nullable Peer first(PreferenceList list, Function<Peer, StorageState> storage) {
+    private static @Nullable Peer first(PreferenceList list, Function<Peer, StorageState> storage, long nowNanos) {
         Peer distant = null;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             Peer peer = list.peers()[rank];
-            if (peer.isUp() && !storage.apply(peer).rejectsNewData()) {
+            if (peer.isUp()
+                    && silenceLeftNanos(peer, nowNanos) > 0
+                    && !storage.apply(peer).rejectsNewData()) {
                 if (peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS) {
                     return peer;
                 }

@@ -126,9 +126,9 @@ abstract class StoreContract extends WatchContract {
         carts(elsewhere()).update("deleted and written anew", StoreContract::oneMoreBook);
 
         int usual = bytesAfterManyAdds("untouched");
-        // The other client is one more writer, and its delete begins a generation.
-        assertThat(bytesAfterManyAdds("deleted")).isLessThanOrEqualTo(usual + 30);
-        assertThat(bytesAfterManyAdds("deleted and written anew")).isLessThanOrEqualTo(usual + 30);
+        // The other client is one more writer, and the cart remembers the time of its delete.
+        assertThat(bytesAfterManyAdds("deleted")).isLessThanOrEqualTo(usual + 60);
+        assertThat(bytesAfterManyAdds("deleted and written anew")).isLessThanOrEqualTo(usual + 60);
     }
 
     private int bytesAfterManyAdds(String key) {

@@ -209,7 +209,7 @@ class SequencerTest {
 
         assertThat(Duration.ofNanos(firstNanos)).isLessThan(Duration.ofMillis(300));
         assertThat(Duration.ofNanos(secondNanos)).isLessThan(Duration.ofMillis(50));
-        assertThat(cluster.node(caller).stats().missedTurns()).isEqualTo(2);
+        assertThat(cluster.node(caller).stats().missedTurns()).isOne();
         assertThat(wallets(sequencer).get(KEY, Option.askAll())).contains(new Wallet(3));
     }
 

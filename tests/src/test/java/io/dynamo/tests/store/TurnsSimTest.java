@@ -8,6 +8,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.core.metrics.NodeStats.Stats;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.json.Counters;
@@ -37,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what an application sees when the updates of a key take turns (ADR 0078), in a cluster without faults. */
 class TurnsSimTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final DynamoConfig MEMORY = DynamoConfig.empty().with("storage.engine", "memory");
+    private static final DynamoConfig MEMORY =
+            DynamoConfig.empty().with("storage.engine", "memory").with("cluster.partitions", 16);
 
     private VirtualCluster cluster;
 
@@ -351,6 +353,43 @@ class TurnsSimTest {
                 (node, _) -> pages(node).async().update(key, page -> new Page(page.version() + 1), Option.r(1))));
     }
 
+    @Test
+    void updates_takeTurns_whileOnlyALeavingSequencerKnowsThatItHasSteppedDown() {
+        start(4, MEMORY);
+        String key = keyFirstOn("a");
+        cluster.slow("c", 20);
+        var _ = cluster.open("a").admin().change(MembershipChange.leave("a"));
+        cluster.runUntil(
+                () -> !firstPrimary("a", key).equals("a")
+                        && !firstPrimary("b", key).equals("a"),
+                LIMIT);
+        assertThat(firstPrimary("c", key)).isEqualTo("a");
+        cluster.slow("c", 1);
+
+        assertOneChain(atOnce(List.of("b", "c"), 1, (node, _) -> increment(node, key)));
+        assertThat(total(Stats::missedTurns)).isZero();
+    }
+
+    @Test
+    void updates_takeTurnsAgain_beforeAStoppedSequencerCountsAsDown() {
+        start(3, MEMORY);
+        String key = keyFirstOn("a");
+        cluster.stop("a");
+        atOnce(List.of("b", "c"), 1, (node, _) -> increment(node, key));
+        cluster.run(Duration.ofMillis(250));
+
+        assertThat(atOnce(List.of("b", "c"), 5, (node, _) -> increment(node, key)))
+                .doesNotHaveDuplicates();
+    }
+
+    private String keyFirstOn(String node) {
+        return IntStream.range(0, 60)
+                .mapToObj(i -> "k" + i)
+                .filter(key -> firstPrimary(node, key).equals(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
     private String firstPrimary(String viewer, String key) {
         NodeCore core = cluster.core(viewer);
         int partition = core.services().storedKeyOf("Page", key.getBytes(UTF_8)).partition();
@@ -401,11 +440,7 @@ class TurnsSimTest {
     @Test
     void sequencerAtItsOperationLimit_stillServesTheUpdatesOfOtherNodes() {
         start(3, MEMORY.with("limits.in-flight", 20));
-        String key = IntStream.range(0, 60)
-                .mapToObj(i -> "k" + i)
-                .filter(each -> firstPrimary("a", each).equals("a"))
-                .findFirst()
-                .orElseThrow();
+        String key = keyFirstOn("a");
         BooleanSupplier goesOn = during(Duration.ofMillis(30));
         for (int i = 0; i < 20; i++) {
             String other = "other" + i;
