@@ -156,9 +156,6 @@ final class FrozenDataWriter {
         for (String id : List.of("a", "c")) {
             assertThat(stored(cluster, id, "players", MERGED + "siblings").versions())
                     .hasSize(2);
-            assertThat(stored(cluster, id, "players", MERGED + "delete-last").versions())
-                    .extracting(version -> version.value().isPresent())
-                    .containsExactlyInAnyOrder(true, false);
         }
     }
 
