@@ -124,7 +124,12 @@ final class ForwardRequest extends CoordinatedRequest {
                 return;
             }
             if (candidateIndex == 0 && plan.takesTurn()) {
-                sequencerWait = new SequencerWait(coordinators[0], startNanos, plan, waitNanos());
+                sequencerWait = new SequencerWait(
+                        coordinators[0],
+                        coordinator.routing().preferenceList(key.partition()),
+                        startNanos,
+                        plan,
+                        waitNanos());
             }
             if (send()) {
                 return;

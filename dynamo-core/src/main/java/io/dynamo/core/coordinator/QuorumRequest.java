@@ -221,6 +221,9 @@ abstract class QuorumRequest extends CoordinatedRequest {
         Status status = recordResponse(call, response);
         if (status != null) {
             call.peer.recordResponseTime(elapsed);
+            if (!call.isOverdue && elapsed < RequestTiming.QUICK_NANOS + withMargin(call.peer.distanceNanos())) {
+                call.peer.promptness().recordQuickAnswer(call.askedNanos + elapsed);
+            }
             onAccepted(call, status);
         }
     }

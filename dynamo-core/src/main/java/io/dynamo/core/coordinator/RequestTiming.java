@@ -13,6 +13,9 @@ record RequestTiming(long timeoutNanos, long retryBaseNanos) {
     private static final int RESENDS = 4;
     /** How long a nearby replica may be unresponsive before it is replaced. */
     static final long FAILOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A nearby replica that answers within this time is not slow. */
+    static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     /** The delay before resending to a node that disagrees about the ring, to let both learn the latest one. */
     static final long STATE_MISMATCH_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -202,9 +202,9 @@ public final class Sequencer {
                 && mayChooseAgain(write.plan);
     }
 
-    /** After half of an update's time, two nodes disagree about a failure rather than about a phase. */
+    /** After a sixth of an update's time, two nodes disagree about a failure rather than about a phase. */
     static boolean mayChooseAgain(WritePlan plan) {
-        return plan.sequencing().ticket().orElseThrow().waitedNanos() < plan.timeoutNanos();
+        return plan.sequencing().ticket().orElseThrow().waitedNanos() < plan.timeoutNanos() / 5;
     }
 
     private void coordinate(Write write) {

@@ -53,6 +53,7 @@ public final class SequencerSelection {
             Peer peer = list.peers()[rank];
             if (peer.isUp()
                     && silenceLeftNanos(peer, nowNanos) > 0
+                    && (peer.isSelf() || !peer.promptness().isSlow(nowNanos))
                     && !storage.apply(peer).rejectsNewData()) {
                 if (peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS) {
                     return peer;

@@ -1,12 +1,16 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.Peer;
+import java.util.Arrays;
 
 /**
  * Decides how long a forwarded update waits for its {@link Sequencer}. Giving up means merging, so a busy sequencer must
  * not be taken for a failed one. The update therefore waits while that node answers anything, and probes it if no other
  * request is open. It waits for at most a third of its time, which leaves enough for another coordinator, unless that is
  * too short to tell a stuck write from one that waits for its turn.
+ *
+ * <p>A sequencer that is late, and answers nothing quickly while other members do, is slow rather than busy. The update
+ * then gives up, and later ones pass that node over.
  */
 final class SequencerWait {
 
@@ -22,6 +26,8 @@ final class SequencerWait {
     }
 
     private final Peer sequencer;
+    private final Peer[] members;
+    private final long lateNanos;
     private final long endNanos;
     private final long resendNanos;
     private final long silenceNanos;
@@ -31,12 +37,13 @@ final class SequencerWait {
     private boolean wasLate;
 
     /** {@code resendNanos} is the time in which an ordinary forwarded write is answered. */
-    SequencerWait(Peer sequencer, long startNanos, WritePlan plan, long resendNanos) {
+    SequencerWait(Peer sequencer, Peer[] members, long startNanos, WritePlan plan, long resendNanos) {
         long leftNanos = plan.timeoutNanos();
         long wholeNanos = leftNanos + plan.sequencing().ticket().orElseThrow().waitedNanos();
         this.sequencer = sequencer;
-        this.endNanos = startNanos
-                + Math.max(leftNanos / TIMEOUT_DIVISOR, Math.max(SequencerSelection.SILENCE_NANOS_MAX, resendNanos));
+        this.members = members;
+        this.lateNanos = startNanos + Math.max(SequencerSelection.SILENCE_NANOS_MAX, resendNanos);
+        this.endNanos = startNanos + Math.max(leftNanos / TIMEOUT_DIVISOR, SequencerSelection.SILENCE_NANOS_MAX);
         this.silenceNanos = Math.min(SequencerSelection.SILENCE_NANOS_MAX, wholeNanos / TIMEOUT_DIVISOR);
         this.checkNanos = Math.max(1, silenceNanos / CHECKS_PER_SILENCE);
         this.resendNanos = resendNanos;
@@ -62,12 +69,20 @@ final class SequencerWait {
                 - sequencer.unresponsiveNanos(nowNanos);
     }
 
+    private boolean isSlowerThanOthers(long nowNanos) {
+        return !sequencer.promptness().hasAnsweredQuickly(nowNanos)
+                && Arrays.stream(members).anyMatch(peer -> peer.promptness().hasAnsweredQuickly(nowNanos));
+    }
+
     Action onWake(long nowNanos) {
         // If the timer is late, this node has paused, and the answer may be waiting in its socket.
         boolean isLate = nowNanos - dueNanos > checkNanos && !wasLate;
         wasLate = isLate;
         if (isLate) {
             return Action.WAIT;
+        } else if (nowNanos - lateNanos >= 0 && isSlowerThanOthers(nowNanos)) {
+            sequencer.promptness().markSlow(nowNanos);
+            return Action.GIVE_UP;
         } else if (nowNanos - endNanos >= 0 || !sequencer.isLinked() || silenceLeftNanos(nowNanos) <= 0) {
             return Action.GIVE_UP;
         } else if (nowNanos - sentNanos >= resendNanos) {
