@@ -11,7 +11,7 @@ enum Anomaly {
     CREATIONS_MERGE("If two calls create the same record or collection"),
     EDIT_IS_AN_INSERT("Editing an element of a set, or of a list without `@Id`, removes it and inserts another"),
     MOVE_IS_AN_INSERT("Moving an element of a list without `@Id` inserts it again"),
-    ROTATION_IS_AN_APPEND("If two calls move the first element of a list without `@Id` to its end"),
+    ROTATION_IS_AN_APPEND("A move from end to end [can duplicate it]"),
     FUNCTION_SEES_OLD_RECORD("A function does not see the concurrent change");
 
     final String sentence;
