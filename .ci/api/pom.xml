@@ -40,6 +40,12 @@
       <groupId>io.dynamo</groupId>
       <artifactId>dynamo-testkit</artifactId>
     </dependency>
+    <!-- The starter's filters need it to load, and leave it to the application. -->
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <version>6.1.0</version>
+    </dependency>
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>
