@@ -19,7 +19,7 @@ final class DelayedRead extends PendingRequest {
     private final ReadPlan plan;
     private final Consumer<ReadPlan> read;
 
-    /** Calls {@code read} with the time that is left, also if the node closes. */
+    /** Calls {@code read} with the remaining time, even if the node closes. */
     DelayedRead(Coordinator coordinator, StorePolicy store, int partition, ReadPlan plan, Consumer<ReadPlan> read) {
         super(coordinator.requests(), plan.timeoutNanos() / 2);
         this.coordinator = coordinator;
