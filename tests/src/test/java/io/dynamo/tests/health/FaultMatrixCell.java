@@ -54,6 +54,8 @@ final class FaultMatrixCell implements FaultMatrixSimTest.Cell {
     public Result run() {
         long seed = toString().hashCode() + Long.getLong("fault.seed", 0);
         SplittableRandom random = new SplittableRandom(seed);
+        // The draws of the calls depend on the product. The faults must not, or two builds could not be compared.
+        SplittableRandom faultRandom = random.split();
         VirtualCluster cluster = layout.start(seed, DynamoConfig.empty());
         List<String> faulty = chooseFaulty(cluster, random);
         SequentialCalls calls = new SequentialCalls(
@@ -72,8 +74,8 @@ final class FaultMatrixCell implements FaultMatrixSimTest.Cell {
         Duration end = detected.plus(DETECTED);
         cluster.network().tap((from, to, frame) -> count(MessageFrame.open(frame), to, cluster.now(), detected, end));
         for (int i = 0; i < faults.size(); i++) {
-            faults.get(i).inject(cluster, faulty.get(i), end.minus(cluster.now()), random.split());
-            calls.run(Duration.ofMillis(random.nextInt(1_000)), 40);
+            faults.get(i).inject(cluster, faulty.get(i), end.minus(cluster.now()), faultRandom.split());
+            calls.run(Duration.ofMillis(faultRandom.nextInt(1_000)), 40);
         }
         calls.run(detected.minus(cluster.now()), 20);
         calls.run(DETECTED.plusSeconds(3), 40);

@@ -43,6 +43,8 @@ record SharedFaultCell(Layout layout, SingleFault fault, boolean isOnAllNodes) i
     public Result run() {
         long seed = toString().hashCode() + Long.getLong("fault.seed", 0);
         SplittableRandom random = new SplittableRandom(seed);
+        // The draws of the calls depend on the product. The faults must not, or two builds could not be compared.
+        SplittableRandom faultRandom = random.split();
         // The cache would hide the disk from these few keys.
         VirtualCluster cluster = layout.start(seed, DynamoConfig.empty().with("cache.bytes", "0"));
         List<String> members = cluster.ids().stream().filter(layout::keeps).toList();
@@ -57,7 +59,7 @@ record SharedFaultCell(Layout layout, SingleFault fault, boolean isOnAllNodes) i
                 cluster, Reconciler.lastWriteWins(), faulty, keys, node -> layout.regionOf(cluster, node), random);
         calls.run(Duration.ofSeconds(1), 150);
 
-        faulty.forEach(node -> inject(cluster, node, random.split()));
+        faulty.forEach(node -> inject(cluster, node, faultRandom.split()));
         calls.run(LENGTH, CALLS_PER_SECOND);
         int recoverySeconds = 0;
         do {
