@@ -9,6 +9,7 @@ import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.operation.WriteWindow;
 import io.dynamo.tests.scripted.TestCluster;
@@ -140,6 +141,23 @@ class WriteWindowTest {
             assertThat(last).isNotDone();
             cluster.time.run(Duration.ofMillis(20));
             assertRefused(last);
+        }
+    }
+
+    /** The read of the last put ends just before the timeout, or after it. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_470, 1_600})
+    void write_thatHasSpentItsTimeInTheQueue_failsAsOverload(int readMillis) {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "3s")) {
+            cluster.network.slow(
+                    message -> message.is(GetReplicaResponse.class),
+                    Duration.ofMillis(readMillis).toNanos());
+            var all = puts(cluster, true, 0, 20);
+
+            cluster.time.run(Duration.ofSeconds(4));
+
+            assertThat(all.getFirst()).isCompleted();
+            assertRefused(all.getLast());
         }
     }
 
