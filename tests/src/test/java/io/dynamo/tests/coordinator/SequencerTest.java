@@ -13,17 +13,21 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
+import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.tests.scripted.TestCluster;
+import io.dynamo.tests.scripted.TestNetwork.Sent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +215,57 @@ class SequencerTest {
         assertThat(Duration.ofNanos(secondNanos)).isLessThan(Duration.ofMillis(50));
         assertThat(cluster.node(caller).stats().missedTurns()).isOne();
         assertThat(wallets(sequencer).get(KEY, Option.askAll())).contains(new Wallet(3));
+    }
+
+    @Test
+    void sequencerBehindASlowLink_isPassedOver_soThatUpdatesKeepTheirTime() {
+        cluster.network.slow(_ -> true, Duration.ofMillis(600).toNanos());
+        cluster.time.run(Duration.ofSeconds(4));
+        List<String> keys = Stream.iterate(0, i -> i + 1)
+                .map(i -> "w" + i)
+                .filter(key -> cluster.preferenceList(key).indexOf(second) == 1)
+                .limit(20)
+                .toList();
+        List<CompletionStage<Wallet>> updates = new ArrayList<>();
+
+        for (String key : keys) {
+            updates.add(wallets(second).async().update(key, SequencerTest::plusOne));
+            cluster.time.run(Duration.ofMillis(100));
+        }
+
+        assertThat(updates.stream().map(update -> await(update.toCompletableFuture())))
+                .containsOnly(new Wallet(1));
+    }
+
+    @Test
+    void onePauseOfTheSequencer_doesNotMakeItSlow() {
+        cluster.network.hold(sent -> sent.touches(sequencer));
+        cluster.time.run(Duration.ofMillis(2_800));
+        cluster.network.heal();
+        cluster.network.deliverHeld(1);
+        cluster.time.run(Duration.ofMillis(300));
+
+        assertThat(appendDuring(second, "s", this::overtake)).contains("ts");
+    }
+
+    @Test
+    void sequencerThatIsFarSlowerThanItsPeers_isPassedOver_untilItAnswersQuickly() {
+        cluster.network.slow(
+                sent -> sent.from().equals(sequencer) && !sent.is(ProbeResponse.class),
+                Duration.ofMillis(350).toNanos());
+        wallets(second).update(KEY, SequencerTest::plusOne);
+        cluster.network.forget();
+
+        wallets(second).update(KEY, SequencerTest::plusOne);
+        assertThat(cluster.network.sent(CoordinatePutRequest.class)).isEmpty();
+
+        cluster.network.heal();
+        cluster.time.run(TestCluster.SECOND);
+        wallets(second).update(KEY, SequencerTest::plusOne);
+        assertThat(wallets(second).update(KEY, SequencerTest::plusOne)).isEqualTo(new Wallet(4));
+        assertThat(cluster.network.sent(CoordinatePutRequest.class))
+                .extracting(Sent::to)
+                .containsOnly(sequencer);
     }
 
     @Test
