@@ -6,6 +6,7 @@ import io.dynamo.api.ReplicaAnswer.Status;
 import io.dynamo.core.coordinator.Quorum.Kind;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.testsupport.Tier;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Compares {@link Quorum} with a model that searches all sets of replicas. The nodes 0 to N - 1 are the primaries. Node
@@ -39,10 +41,11 @@ class QuorumModelTest {
     }
 
     @Tag("deep")
+    @Tag("nightly")
     @ParameterizedTest
-    @CsvSource({"READ, 4", "READ, 5", "WRITE, 4", "WRITE, 5"})
-    void largeQuorums_agreeWithTheModel(Kind kind, int n) {
-        assertThat(explore(kind, n, new ArrayList<>())).isGreaterThan(10_000);
+    @EnumSource(names = {"READ", "WRITE"})
+    void largeQuorums_agreeWithTheModel(Kind kind) {
+        assertThat(explore(kind, Tier.size(4, 5), new ArrayList<>())).isGreaterThan(10_000);
     }
 
     /** Checks a history and all its continuations, and returns their number. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import io.dynamo.api.document.Document;
+import io.dynamo.testsupport.Tier;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -123,10 +124,11 @@ class ListMergeTest {
 
     @Test
     @Tag("deep")
+    @Tag("nightly")
     void collections_afterRandomUpdatesAndDeletes_areNeverJsonObjects() {
         record Lane(List<Integer> list, Set<Integer> set, Map<String, List<Integer>> byName) {}
         Lane initial = new Lane(List.of(), Set.of(), Map.of());
-        for (int seed = 0; seed < 300; seed++) {
+        for (int seed = 0; seed < Tier.size(60, 300); seed++) {
             Random random = new Random(seed);
             List<Document> states = new ArrayList<>(List.of(Document.EMPTY));
             for (int step = 0; step < 30; step++) {

@@ -146,13 +146,13 @@ final class RecordClasses {
     }
 
     /**
-     * Returns all types at night, and otherwise every fifth. The types come in groups of six or seven, so that sample
+     * Returns all types at night, and otherwise every eleventh. The types come in groups of six or seven, so that sample
      * still has each container at each depth.
      */
     static List<FieldType> typesOfTier() {
         List<FieldType> all = allTypes();
         return IntStream.range(0, all.size())
-                .filter(index -> index % Tier.size(5, 1) == 0)
+                .filter(index -> index % Tier.size(11, 1) == 0)
                 .mapToObj(all::get)
                 .toList();
     }

@@ -12,6 +12,7 @@ import io.dynamo.testkit.SimulatedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests retries that a network partition holds back for longer than {@code write-id.retention} (ADR 0004). */
@@ -28,6 +29,7 @@ class LateRetrySimTest {
     }
 
     @Test
+    @Tag("deep")
     void deletedValue_whoseFirstCoordinatorReturnsLast_staysDeleted() {
         List<String> deleted = deleteWhileRetriesAreCutOff();
         restartLargeSide();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Simulates clusters with faults and checks all invariants; CONTRIBUTING.md says how to run other seeds. */
 class SimSafetyTest {
 
-    private static final int DEEP_SEEDS = 8;
+    private static final int DEEP_SEEDS = 5;
     private static final int NIGHTLY_SEEDS = 500;
 
     @Test
