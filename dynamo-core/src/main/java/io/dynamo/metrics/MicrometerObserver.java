@@ -1,6 +1,8 @@
 package io.dynamo.metrics;
 
 import io.dynamo.internal.observe.CallObserver;
+import io.micrometer.common.KeyValue;
+import io.micrometer.common.KeyValues;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -17,6 +19,10 @@ final class MicrometerObserver implements CallObserver {
     private static final Logger LOG = LoggerFactory.getLogger(MicrometerObserver.class);
     private static final String STORE = "db.collection.name";
     private static final String ERROR = "error.type";
+
+    /** Prometheus needs the same tags on all timers of a name. */
+    private static final KeyValue NO_ERROR = KeyValue.of(ERROR, "none");
+
     private static final int TAGGED_STORES_MAX = 50;
 
     private final ObservationRegistry registry;
@@ -31,16 +37,8 @@ final class MicrometerObserver implements CallObserver {
     public Span start(String store, String operation) {
         Observation caller = registry.getCurrentObservation();
         try {
-            Observation call = Observation.createNotStarted("dynamo.calls", MicrometerObserver::newContext, registry)
-                    .contextualName(operation + " " + store)
-                    .lowCardinalityKeyValue("db.system.name", "dynamo")
-                    .lowCardinalityKeyValue("db.operation.name", operation)
-                    .lowCardinalityKeyValue(ERROR, "none"); // Prometheus needs the same tags on all timers of a name.
-            if (isTagged(store)) {
-                call.lowCardinalityKeyValue(STORE, store);
-            } else {
-                call.lowCardinalityKeyValue(STORE, "(other)").highCardinalityKeyValue(STORE, store);
-            }
+            Observation call =
+                    Observation.createNotStarted("dynamo.calls", () -> newContext(store, operation), registry);
             return new ObservedCall(call.start(), caller);
         } catch (RuntimeException e) {
             warn(e);
@@ -48,11 +46,36 @@ final class MicrometerObserver implements CallObserver {
         }
     }
 
-    /** Gives the span the kind CLIENT. The trace is not propagated to other nodes, so the carrier is a placeholder. */
-    private static SenderContext<Object> newContext() {
-        SenderContext<Object> context = new SenderContext<>((carrier, name, value) -> {}, Kind.CLIENT);
-        context.setCarrier("");
+    /** Fills the context before the observation is created, so that an {@code ObservationPredicate} can decide on it. */
+    private CallContext newContext(String store, String operation) {
+        CallContext context = new CallContext();
+        context.setContextualName(operation + " " + store);
+        context.addLowCardinalityKeyValue(KeyValue.of("db.system.name", "dynamo"));
+        context.addLowCardinalityKeyValue(KeyValue.of("db.operation.name", operation));
+        context.addLowCardinalityKeyValue(NO_ERROR);
+        if (isTagged(store)) {
+            context.addLowCardinalityKeyValue(KeyValue.of(STORE, store));
+        } else {
+            context.addLowCardinalityKeyValue(KeyValue.of(STORE, "(other)"));
+            context.addHighCardinalityKeyValue(KeyValue.of(STORE, store));
+        }
         return context;
+    }
+
+    /** Gives the span the kind CLIENT. The trace is not propagated to other nodes, so the carrier is a placeholder. */
+    private static final class CallContext extends SenderContext<Object> {
+        CallContext() {
+            super((_, _, _) -> {}, Kind.CLIENT);
+            setCarrier("");
+        }
+
+        /** Returns the attributes of the span. OpenTelemetry sets {@code error.type} only on failure. */
+        @Override
+        public KeyValues getAllKeyValues() {
+            return KeyValues.of(super.getAllKeyValues().stream()
+                    .filter(attribute -> !attribute.equals(NO_ERROR))
+                    .toList());
+        }
     }
 
     /** Bounds the number of timers of an application that has a store for each tenant. */

@@ -320,6 +320,19 @@ class ObservedCallsTest {
     }
 
     @Test
+    void predicate_seesTheStoreAndTheOperation() {
+        registry.observationConfig()
+                .observationPredicate((_, call) -> call.getLowCardinalityKeyValues().stream()
+                        .anyMatch(attribute -> List.of("audit", "put").contains(attribute.getValue())));
+
+        names.get(KEY);
+        open(node, "audit").get(KEY);
+        open(node, "logs").put(KEY, "v");
+
+        assertThat(ended).extracting(Observation.Context::getContextualName).containsExactly("get audit", "put logs");
+    }
+
+    @Test
     void manyStores_shareATimer_butNotTheirSpanAttribute() {
         IntStream.range(0, 60).forEach(i -> open(node, "tenant" + i).get(KEY));
 
@@ -352,6 +365,10 @@ class ObservedCallsTest {
         assertThat(ended).hasSize(1);
         Observation.Context call = ended.remove();
         assertThat(call.getLowCardinalityKeyValue("error.type").getValue()).isEqualTo(errorType);
+        assertThat(call.getAllKeyValues().stream()
+                        .anyMatch(attribute -> attribute.getKey().equals("error.type")))
+                .as("whether the span has an error type")
+                .isEqualTo(call.getError() != null);
         assertThat(call.getContextualName() + call.getAllKeyValues()).doesNotContain("secret");
         return call;
     }
