@@ -92,6 +92,15 @@ public final class PluginConfig {
     }
 
     /**
+     * Asks the source of {@link #useLookup} for a key that was not known in advance. Any thread may call this at any time.
+     *
+     * @hidden
+     */
+    public Optional<Setting> lookUp(String key) {
+        return lookup.apply(fullName(key));
+    }
+
+    /**
      * Declares a setting of the library itself (see {@link SettingDeclaration}), and returns this reader.
      *
      * @hidden

@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.PluginConfig;
 import java.util.EnumMap;
@@ -8,8 +9,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,9 +22,17 @@ import java.util.regex.Pattern;
  * Holds the settings under {@code transport.grpc.access}: what clients may do, by the names in their certificates.
  *
  * @param enabled whether access is configured, even if nothing is granted
- * @param granted for each client name and permission, the stores to which it applies
+ * @param granted for each client name and permission, the stores to which it applies; empty for a name that was looked
+ *     up in vain
+ * @param lookup reads a key from a source that cannot list its names
  */
-record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> granted) {
+record Permissions(
+        boolean enabled,
+        ConcurrentMap<String, Map<Permission, Set<String>>> granted,
+        Function<String, Optional<Setting>> lookup) {
+
+    /** Matches the names that are looked up. A source might give other characters a meaning, as in a URL or a path. */
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_ .@*-]+");
 
     /** Stands for all stores, and for the cluster as a whole. */
     static final String ALL = "*";
@@ -38,7 +51,7 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
     }
 
     static Permissions read(PluginConfig config) {
-        Map<String, Map<Permission, Set<String>>> granted = new LinkedHashMap<>();
+        ConcurrentMap<String, Map<Permission, Set<String>>> granted = new ConcurrentSkipListMap<>();
         List<String> keys = config.keys().stream()
                 .filter(key -> key.matches("access(\\..*)?"))
                 .toList();
@@ -57,7 +70,33 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
                 config.refuse(key, "a section with read, write or admin for each client");
             }
         }
-        return new Permissions(!keys.isEmpty(), granted);
+        return new Permissions(!keys.isEmpty(), granted, config::lookUp);
+    }
+
+    private Map<Permission, Set<String>> grantedTo(String name) {
+        return enabled ? granted.computeIfAbsent(name, this::lookUp) : Map.of();
+    }
+
+    /** Reads the permissions of an unlisted client. If that fails, its call is refused, and the next one tries again. */
+    private Map<Permission, Set<String>> lookUp(String name) {
+        if (!PLAIN_NAME.matcher(name).matches()) {
+            return Map.of();
+        }
+        Map<String, Setting> found = new LinkedHashMap<>();
+        try {
+            for (Permission permission : Permission.values()) {
+                String key = "access." + name + "." + permission.name().toLowerCase(Locale.ROOT);
+                lookup.apply(key).ifPresent(setting -> found.put(key, setting));
+            }
+        } catch (RuntimeException e) {
+            throw new IllegalStateException("the node cannot read transport.grpc.access." + name, e);
+        }
+        PluginConfig config = new PluginConfig("transport.grpc", found);
+        Permissions own = read(config);
+        if (!config.problems().isEmpty()) {
+            throw new SecurityException(String.join("; ", config.problems()));
+        }
+        return own.granted.getOrDefault(name, Map.of());
     }
 
     private static List<String> stores(PluginConfig config, String key) {
@@ -75,13 +114,13 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
 
     /** Returns whether a certificate with these names belongs to a client. If access is not configured, all do. */
     boolean isKnownClient(List<String> names) {
-        return !enabled || names.stream().anyMatch(granted::containsKey);
+        return !enabled || names.stream().anyMatch(name -> !grantedTo(name).isEmpty());
     }
 
     /** Returns the stores for which the settings grant a permission to one of the names, in alphabetical order. */
     Set<String> grantedStores(List<String> names, Permission permission) {
         Set<String> stores = new TreeSet<>();
-        names.forEach(name -> stores.addAll(granted.getOrDefault(name, Map.of()).getOrDefault(permission, Set.of())));
+        names.forEach(name -> stores.addAll(grantedTo(name).getOrDefault(permission, Set.of())));
         return stores;
     }
 
@@ -91,7 +130,7 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
             return permission != Permission.ADMIN;
         }
         return names.stream()
-                .map(name -> granted.getOrDefault(name, Map.of()).getOrDefault(permission, Set.of()))
+                .map(name -> grantedTo(name).getOrDefault(permission, Set.of()))
                 .anyMatch(stores -> stores.contains(ALL) || stores.contains(store));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dynamo.api.DynamoConfig;
+import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.admin.ClusterAdmin;
 import io.dynamo.api.admin.ClusterAdmin.Member;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,27 @@ class AccessControlTest {
                         .close()))
                 .hasMessageContaining("access needs them")
                 .hasMessageNotContaining("unknown key");
+    }
+
+    @Test
+    void permissions_ofAnUnlistedClient_areLookedUp() {
+        Map<String, String> source = Map.of(
+                "transport.grpc.access.reports.example.com.read", "orders",
+                "transport.grpc.access.typo.admin", "maybe");
+        Permissions permissions =
+                Permissions.read(new PluginConfig("transport.grpc", Map.of("access", new Setting("", "a test")))
+                        .useLookup(name -> Optional.ofNullable(source.get(name)).map(text -> new Setting(text, name))));
+        List<String> reports = List.of("reports.example.com");
+
+        assertThat(permissions.isKnownClient(reports)).isTrue();
+        assertThat(permissions.allows(reports, Permissions.Permission.READ, "orders"))
+                .isTrue();
+        assertThat(permissions.allows(reports, Permissions.Permission.WRITE, "orders"))
+                .isFalse();
+        assertThat(permissions.isKnownClient(List.of("stranger"))).isFalse();
+        assertThat(catchThrowable(() -> permissions.isKnownClient(List.of("typo"))))
+                .isInstanceOf(SecurityException.class)
+                .hasMessageContainingAll("access.typo.admin", "true or false");
     }
 
     @Test

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
@@ -34,9 +36,11 @@ import org.springframework.core.env.StandardEnvironment;
  * file and line, for error messages. The library validates the names and values.
  */
 final class DynamoProperties {
+    private static final Logger LOG = LoggerFactory.getLogger(DynamoProperties.class);
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("dynamo");
     private static final String SEEDS = "cluster.seeds";
 
+    private static final String ACCESS = "transport.grpc.access";
     private static final String SESSIONS = "http-session";
 
     private final Environment environment;
@@ -183,7 +187,24 @@ final class DynamoProperties {
                     + "); allowed: an id that this instance keeps across deployments. Instances without one"
                     + " set client.seeds instead"));
         }
-        return lookupSources.isEmpty() ? config : config.withLookup(this::lookUp);
+        return lookupSources.isEmpty() ? config : withAccessControl(config).withLookup(this::lookUp);
+    }
+
+    /**
+     * Turns access control on if a source that lists no names may grant permissions. The node asks for them when a client
+     * connects. It cannot tell whether the source names other clients, so it must not let an unnamed one do everything.
+     */
+    private DynamoConfig withAccessControl(DynamoConfig config) {
+        if (isClient()
+                || config.get("transport.grpc.tls.cert")
+                        .filter(path -> !path.isBlank())
+                        .isEmpty()
+                || settings.keySet().stream().anyMatch(name -> name.startsWith(ACCESS))
+                || lookupSources.stream().noneMatch(PropertyLookup::listsNoNames)) {
+            return config;
+        }
+        LOG.info("A property source lists no names, so each client needs permissions under dynamo.{}", ACCESS);
+        return config.with(ACCESS, "");
     }
 
     /** Groups a source's properties by setting name (a list has one per element). Skips the testkit's properties. */

@@ -35,6 +35,11 @@ final class PropertyLookup {
                         && raw.getClass().getName().startsWith("org.springframework."));
     }
 
+    static boolean listsNoNames(ConfigurationPropertySource source) {
+        return !(source.getUnderlyingSource() instanceof EnumerablePropertySource<?> listing)
+                || listing.getPropertyNames().length == 0;
+    }
+
     /** Returns the value of a property, or the elements of a list; empty if the source has neither. */
     static List<ConfigurationProperty> find(ConfigurationPropertySource source, String name) {
         if (!isNeeded(source) || !(source.getUnderlyingSource() instanceof PropertySource<?> raw)) {

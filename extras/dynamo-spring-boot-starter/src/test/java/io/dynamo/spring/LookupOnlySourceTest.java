@@ -104,6 +104,15 @@ class LookupOnlySourceTest {
     }
 
     @Test
+    void tls_besideASourceThatListsNoNames_turnsAccessControlOn() {
+        Map<String, Object> tls = Map.of("dynamo.transport.grpc.tls.cert", "node.pem");
+
+        assertThat(config(directory(Map.of()), file(tls)).settings()).containsKey("transport.grpc.access");
+        assertThat(config(file(tls)).settings()).doesNotContainKey("transport.grpc.access");
+        assertThat(config(directory(Map.of())).settings()).doesNotContainKey("transport.grpc.access");
+    }
+
+    @Test
     void sessionSetting_isRead() {
         PluginConfig sessions = properties(directory(Map.of("dynamo.http-session.store", "logins")))
                 .sessionConfig();
