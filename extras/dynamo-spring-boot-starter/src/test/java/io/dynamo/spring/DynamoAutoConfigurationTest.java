@@ -27,6 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -166,7 +170,7 @@ class DynamoAutoConfigurationTest {
     }
 
     @Test
-    void health_ofANodeThatLostItsData_isDownUntilItHasRecovered() {
+    void healthAndReadiness_ofANodeThatLostItsData_areDownUntilItHasRecovered() {
         VirtualCluster cluster = VirtualCluster.start(1, 4, DynamoConfig.empty());
         cluster.run(Duration.ofSeconds(5));
         cluster.crash("b");
@@ -174,14 +178,19 @@ class DynamoAutoConfigurationTest {
         cluster.restart("a");
         cluster.run(Duration.ofSeconds(10));
         application
+                .withConfiguration(AutoConfigurations.of(ApplicationAvailabilityAutoConfiguration.class))
                 .withBean(Dynamo.class, () -> cluster.node("a"), bean -> bean.setDestroyMethodName(""))
                 .run(context -> {
                     assertThat(cluster.node("a").health().serving()).isTrue();
                     assertThat(status(context)).isEqualTo(Status.DOWN);
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    ApplicationAvailability probes = context.getBean(ApplicationAvailability.class);
+                    assertThat(probes.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
 
                     cluster.restart("b");
                     assertThat(cluster.runUntil(() -> status(context).equals(Status.UP), Duration.ofMinutes(1)))
                             .isTrue();
+                    assertThat(probes.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
                 });
     }
 

@@ -58,14 +58,14 @@ class SpringPageTest {
                                 classes.loadClass("com.example.Game"),
                                 SlowWriter.class)
                         .run(
-                                config("readiness.yml"),
                                 "--server.address=127.0.0.1",
                                 "--server.port=" + port,
                                 "--management.endpoint.health.show-components=always",
                                 "--management.endpoints.web.exposure.include=health,metrics")) {
             assertThat(visitor.post(port, "/players/alice/reward", "").body()).isEqualTo("{\"coins\":5}");
-            assertThat(visitor.get(port, "/actuator/health/readiness").body())
-                    .contains("\"dynamo\":{\"status\":\"UP\"}");
+            assertThat(visitor.get(port, "/actuator/health/readiness").statusCode())
+                    .isEqualTo(200);
+            assertThat(visitor.get(port, "/actuator/health").body()).contains("\"dynamo\":{\"status\":\"UP\"}");
             assertThat(visitor.get(port, "/actuator/health/liveness").body())
                     .contains("UP")
                     .doesNotContain("dynamo");
