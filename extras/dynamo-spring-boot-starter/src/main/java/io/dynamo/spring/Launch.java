@@ -19,12 +19,9 @@ final class Launch {
     private static final Pattern TEST_FRAMEWORK = Pattern.compile("(org\\.junit|org\\.testng|io\\.cucumber|io\\.kotest"
             + "|org\\.scalatest|org\\.springframework\\.(boot\\.)?test)\\..*");
 
-    /** Matches the directories into which Maven, Gradle, IntelliJ IDEA and Eclipse compile. */
-    private static final Pattern BUILD_OUTPUT =
-            Pattern.compile(".*/(target/(test-)?classes|build/classes/.+|out/(production|test)/.+|bin/(main|test))/");
-
-    /** Matches the classes of an unpacked jar or war, and of an image that Jib has built. */
-    private static final Pattern UNPACKED = Pattern.compile(".*/(BOOT-INF|WEB-INF|app)/classes/");
+    /** Matches the directories into which Maven, sbt, Gradle, IntelliJ IDEA and Eclipse compile. */
+    private static final Pattern BUILD_OUTPUT = Pattern.compile(
+            ".*/(target/(scala-[^/]+/)?(test-)?classes|build/classes/.+|out/(production|test)/.+|bin/(main|test))/");
 
     private Launch() {}
 
@@ -65,7 +62,7 @@ final class Launch {
                 : Optional.of(ClassUtils.resolveClassName(command, loader));
     }
 
-    /** Returns whether the location of a main class is anything but a source file or a compiler's output. */
+    /** Returns whether the location of a main class is anything but a source file or a build tool's output. */
     static boolean isPackaged(URL location) {
         File file;
         try {
@@ -77,9 +74,8 @@ final class Launch {
             return !file.getName().endsWith(".java");
         }
         String path = file.toURI().normalize().getPath();
-        return !BUILD_OUTPUT.matcher(path).matches()
-                && (UNPACKED.matcher(path).matches()
-                        || new File(file, "META-INF/MANIFEST.MF").exists()
-                        || new File(file.getParentFile(), "jib-classpath-file").exists());
+        // Eclipse's default has a name that installations use too, but only a project has the file .classpath.
+        boolean isEclipse = file.getName().equals("bin") && new File(file.getParentFile(), ".classpath").exists();
+        return !BUILD_OUTPUT.matcher(path).matches() && !isEclipse;
     }
 }

@@ -29,10 +29,13 @@ class LaunchTest {
         "my app/target/classes, my app/target/classes/META-INF/MANIFEST.MF, false",
         "app/build/classes/kotlin/main, app/build/classes/kotlin/main/Shop.class, false",
         "out/production/shop, out/production/shop/Shop.class, false",
-        "classes, classes/Shop.class, false",
+        "target/scala-3.7.1/classes, target/scala-3.7.1/classes/Shop.class, false",
+        "shop/bin, shop/.classpath, false",
+        "srv/shop/bin, srv/shop/bin/Shop.class, true",
+        "srv/shop/classes, srv/shop/classes/Shop.class, true",
         "Shop.java, Shop.java, false"
     })
-    void location_isPackaged_unlessACompilerWroteIt(String location, String file, boolean expected, @TempDir Path root)
+    void location_isPackaged_unlessABuildToolWroteIt(String location, String file, boolean expected, @TempDir Path root)
             throws IOException {
         Files.createDirectories(root.resolve(file).getParent());
         Files.createFile(root.resolve(file));
