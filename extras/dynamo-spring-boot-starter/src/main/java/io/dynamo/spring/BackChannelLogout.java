@@ -1,39 +1,54 @@
 package io.dynamo.spring;
 
+import jakarta.servlet.http.HttpSession;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.oauth2.client.oidc.authentication.logout.OidcLogoutToken;
 import org.springframework.security.oauth2.client.oidc.session.InMemoryOidcSessionRegistry;
 import org.springframework.security.oauth2.client.oidc.session.OidcSessionInformation;
 import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
+import org.springframework.security.oauth2.core.oidc.OidcIdToken;
+import org.springframework.security.oauth2.core.oidc.user.DefaultOidcUser;
 import org.springframework.security.oauth2.core.oidc.user.OidcUser;
 import org.springframework.session.Session;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Extends an OpenID Connect back-channel logout to the sessions that another instance has logged in.
  *
  * <p>Spring Security ends the sessions that the registry returns, by their ids. The cluster has no ids, so this class
  * ends the other sessions itself. It finds them in the repository's index, by the provider's subject or session id.
+ * Those are recorded at the login, because the application may replace the principal with its own account.
  */
 final class BackChannelLogout implements OidcSessionRegistry {
+    private static final String ISSUER = "iss";
+    private static final String AUDIENCE = "aud";
     private static final String SUBJECT = "sub";
     private static final String SESSION_ID = "sid";
 
     private final OidcSessionRegistry local;
     private final Supplier<DynamoSessionRepository> repository;
+    private final Supplier<SessionWatcher> watcher;
 
-    BackChannelLogout(OidcSessionRegistry local, Supplier<DynamoSessionRepository> repository) {
+    BackChannelLogout(
+            OidcSessionRegistry local, Supplier<DynamoSessionRepository> repository, Supplier<SessionWatcher> watcher) {
         this.local = local;
         this.repository = repository;
+        this.watcher = watcher;
     }
 
     /** Returns the values under which a session is indexed, by the name of the index. */
@@ -48,12 +63,32 @@ final class BackChannelLogout implements OidcSessionRegistry {
         return indexes;
     }
 
+    /** Returns the provider's user as of the login. A session that has not recorded that may still have the principal. */
     private static @Nullable OidcUser userOf(Session session) {
+        if (session.getAttribute(SessionState.PROVIDER_LOGIN) instanceof String login) {
+            return decode(login);
+        }
         return session.getAttribute(SessionState.SECURITY_CONTEXT) instanceof SecurityContext context
                         && context.getAuthentication() != null
                         && context.getAuthentication().getPrincipal() instanceof OidcUser user
                 ? user
                 : null;
+    }
+
+    /** Returns the claims that a logout token must match. They are one text, which any serializer can store. */
+    private static String encode(OidcUser user) {
+        Map<String, Object> claims = new TreeMap<>();
+        Stream.of(ISSUER, SUBJECT, SESSION_ID)
+                .filter(user::hasClaim)
+                .forEach(claim -> claims.put(claim, user.getClaimAsString(claim)));
+        claims.put(AUDIENCE, Objects.requireNonNullElse(user.getAudience(), List.of()));
+        return JsonMapper.shared().writeValueAsString(claims);
+    }
+
+    private static OidcUser decode(String login) {
+        Map<String, Object> claims = JsonMapper.shared().readValue(login, new TypeReference<>() {});
+        return new DefaultOidcUser(
+                List.of(), new OidcIdToken("not stored", /* issuedAt= */ null, /* expiresAt= */ null, claims));
     }
 
     /** Spring Security calls this only with a token that it has verified. */
@@ -85,7 +120,22 @@ final class BackChannelLogout implements OidcSessionRegistry {
 
     @Override
     public void saveSessionInformation(OidcSessionInformation session) {
+        String id = session.getSessionId();
+        record(id, encode(session.getPrincipal()));
         local.saveSessionInformation(session);
+        watcher.get().cleanUpAfterEnd(id, () -> local.removeSessionInformation(id));
+    }
+
+    private void record(String id, String login) {
+        if (RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                && current.getRequest().getSession(false) instanceof HttpSession own
+                && own.getId().equals(id)
+                && own.getAttribute(DynamoSession.SELF) instanceof DynamoSession copy) {
+            copy.setAttribute(SessionState.PROVIDER_LOGIN, login);
+        } else if (repository.get().findById(id) instanceof DynamoSession stored) {
+            stored.setAttribute(SessionState.PROVIDER_LOGIN, login);
+            repository.get().save(stored);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dynamo.spring;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.document.Document;
 import io.dynamo.spi.PluginConfig;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.core.env.Environment;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.security.core.session.SessionRegistryImpl;
@@ -39,7 +41,6 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
 import org.springframework.session.security.SpringSessionBackedSessionRegistry;
-import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.web.filter.RequestContextFilter;
 
@@ -75,6 +76,9 @@ public final class DynamoSessionAutoConfiguration {
         ConversionService custom = conversion.getIfAvailable();
         DynamoSessionRepository repository = new DynamoSessionRepository(
                 dynamo.store(store, Document.CODEC, Document.RECONCILER),
+                settings.given("store").isPresent()
+                        ? SessionOwner.sharing(applicationName(context))
+                        : SessionOwner.alone(applicationName(context)),
                 custom != null
                         ? new AttributeCodec(custom)
                         : AttributeCodec.jdkSerialization(
@@ -84,6 +88,36 @@ public final class DynamoSessionAutoConfiguration {
                 InstantSource.system());
         repository.setDeletionListener(ended -> ServletSession.reportEnd(ended, repository, listeners));
         return repository;
+    }
+
+    private static String applicationName(ApplicationContext context) {
+        String name = context.getEnvironment().getProperty("spring.application.name", "");
+        return name.isBlank()
+                ? context.getBeanProvider(MainClass.class)
+                        .getIfAvailable(() -> new MainClass(""))
+                        .name()
+                : name.strip();
+    }
+
+    /** Applies a timeout from {@code web.xml} or {@code ServletContext.setSessionTimeout}, unless a property sets one. */
+    @Bean
+    static SmartInitializingSingleton dynamoContainerTimeout(
+            DynamoSessionRepository repository, SessionListeners listeners, Environment properties) {
+        return () -> {
+            Duration timeout = Duration.ofMinutes(listeners.servletContext().getSessionTimeout());
+            if (timeout.isPositive()
+                    && !timeout.equals(MapSession.DEFAULT_MAX_INACTIVE_INTERVAL)
+                    && !properties.containsProperty("spring.session.timeout")
+                    && !properties.containsProperty("server.servlet.session.timeout")) {
+                repository.setDefaultTimeout(timeout);
+            }
+        };
+    }
+
+    /** Closing a WebSocket waits for its peer, so each action has a thread of its own. */
+    @Bean(initMethod = "start")
+    static SessionWatcher dynamoSessionWatcher(DynamoSessionRepository repository) {
+        return new SessionWatcher(repository, InstantSource.system(), Thread::startVirtualThread);
     }
 
     @Bean
@@ -101,23 +135,16 @@ public final class DynamoSessionAutoConfiguration {
         return new OrderedRequestContextFilter();
     }
 
-    /**
-     * Replaces Spring Session's filter, which has no condition that would let another bean take its place. Its adapter
-     * for listeners gets none, or they would be called twice.
-     */
+    /** Replaces Spring Session's filter, which has no condition that would let another bean take its place. */
     @Bean
     static BeanPostProcessor dynamoSessionFilter(BeanFactory beans) {
-        return replacing(bean -> {
-            if (bean.getClass() == SessionRepositoryFilter.class) {
-                return new DynamoSessionFilter(
+        return replacing(bean -> bean.getClass() == SessionRepositoryFilter.class
+                ? new DynamoSessionFilter(
                         beans.getBean(DynamoSessionRepository.class),
                         new SessionIdResolver(beans),
-                        beans.getBean(SessionListeners.class));
-            }
-            return bean instanceof SessionEventHttpSessionListenerAdapter
-                    ? new SessionEventHttpSessionListenerAdapter(List.of())
-                    : bean;
-        });
+                        beans.getBean(SessionListeners.class),
+                        beans.getBean(SessionWatcher.class))
+                : bean);
     }
 
     /** Makes Spring Security's limit of sessions per user ({@code maximumSessions}) count those in the cluster. */
@@ -152,13 +179,14 @@ public final class DynamoSessionAutoConfiguration {
         }
 
         @Bean
-        static BeanPostProcessor dynamoBackChannelLogout(ObjectProvider<DynamoSessionRepository> sessions) {
+        static BeanPostProcessor dynamoBackChannelLogout(
+                ObjectProvider<DynamoSessionRepository> sessions, ObjectProvider<SessionWatcher> watcher) {
             return replacing(bean -> {
                 if (bean instanceof DynamoSessionRepository repository) {
                     repository.setFurtherIndexes(BackChannelLogout::indexesOf);
                 }
                 return bean instanceof InMemoryOidcSessionRegistry local
-                        ? new BackChannelLogout(local, sessions::getObject)
+                        ? new BackChannelLogout(local, sessions::getObject, watcher::getObject)
                         : bean;
             });
         }

@@ -11,6 +11,7 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.servlet.http.HttpSession;
+import jakarta.servlet.http.HttpUpgradeHandler;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Collections;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.session.web.http.HttpSessionIdResolver;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 
 /**
@@ -30,16 +30,21 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
     private static final String EXCHANGE = SessionExchange.class.getName();
 
     private final DynamoSessionRepository repository;
-    private final HttpSessionIdResolver resolver;
+    private final SessionIdResolver resolver;
     private final SessionListeners listeners;
+    private final SessionWatcher watcher;
 
     DynamoSessionFilter(
-            DynamoSessionRepository repository, HttpSessionIdResolver resolver, SessionListeners listeners) {
+            DynamoSessionRepository repository,
+            SessionIdResolver resolver,
+            SessionListeners listeners,
+            SessionWatcher watcher) {
         super(repository);
         setHttpSessionIdResolver(resolver);
         this.repository = repository;
         this.resolver = resolver;
         this.listeners = listeners;
+        this.watcher = watcher;
     }
 
     @Override
@@ -58,7 +63,7 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
                 try {
                     chain.doFilter(new Request(spring, ours, exchange, sendId), ours);
                 } finally {
-                    exchange.touch();
+                    exchange.finishHandler();
                 }
             });
         } finally {
@@ -118,6 +123,22 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
         @Override
         public boolean isRequestedSessionIdValid() {
             return !exchange.hasEndedASession() && super.isRequestedSessionIdValid();
+        }
+
+        @Override
+        public boolean isRequestedSessionIdFromCookie() {
+            return resolver.usesCookies() && getRequestedSessionId() != null;
+        }
+
+        /** A WebSocket of a user must not outlive the session (Jakarta WebSocket, WSC-7.2-3). */
+        @Override
+        public <T extends HttpUpgradeHandler> T upgrade(Class<T> type) throws IOException, ServletException {
+            ServletSession session = exchange.find(spring);
+            T connection = super.upgrade(type);
+            if (session != null) {
+                watcher.closeAtEnd(session.getId(), connection, session::closeWebSocket);
+            }
+            return connection;
         }
 
         /**

@@ -2,9 +2,12 @@ package io.dynamo.spring;
 
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.http.HttpSession;
+import jakarta.servlet.http.HttpSessionBindingEvent;
+import jakarta.servlet.http.HttpSessionBindingListener;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -17,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  * from another request. Each call then reads the stored session, and saves its change at once.
  */
 final class ServletSession implements HttpSession {
+    /**
+     * Tomcat binds this attribute for a WebSocket, and closes that when it is unbound. It stays in this object, because
+     * it means nothing to another instance.
+     */
+    private static final String SOCKET_LISTENER = "org.apache.tomcat.websocket.server.WsHttpSessionBindingListener";
+
     private enum Phase {
         VALID,
         /** The session has ended, but its listeners may still read it. */
@@ -29,6 +38,8 @@ final class ServletSession implements HttpSession {
     private final DynamoSessionRepository repository;
     private final SessionListeners listeners;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.VALID);
+    private final ActiveAttributes active = new ActiveAttributes(this);
+    private volatile @Nullable Object socketListener;
 
     ServletSession(
             DynamoSession copy,
@@ -48,6 +59,27 @@ final class ServletSession implements HttpSession {
         session.phase.set(Phase.ENDING);
         listeners.destroyed(session, ended);
         session.phase.set(Phase.ENDED);
+        session.unbindAll();
+    }
+
+    private void unbindAll() {
+        List<String> names = namesIn(copy);
+        names.forEach(name -> SessionListeners.guard(() -> read(copy, name)));
+        listeners.unbindAll(this, copy, names);
+    }
+
+    /** Closes the WebSocket that this object's request has opened. Call it when the stored session has ended. */
+    void closeWebSocket() {
+        phase.set(Phase.ENDED);
+        if (socketListener instanceof HttpSessionBindingListener tomcat) {
+            tomcat.valueUnbound(new HttpSessionBindingEvent(this, SOCKET_LISTENER, tomcat));
+        }
+        listeners.closeWebSockets(this);
+    }
+
+    /** Prepares the attributes for the last save of the request. */
+    void passivate() {
+        active.passivateAll();
     }
 
     private boolean usesCopy() {
@@ -55,7 +87,10 @@ final class ServletSession implements HttpSession {
     }
 
     private DynamoSession current() {
-        DynamoSession current = usesCopy() ? copy : repository.findLatest(copy.getId());
+        return requireValid(usesCopy() ? copy : repository.findLatest(copy.getId()));
+    }
+
+    private DynamoSession requireValid(@Nullable DynamoSession current) {
         if (current == null || phase.get() == Phase.ENDED) {
             throw new IllegalStateException("The session has already been invalidated, or has expired");
         }
@@ -67,6 +102,7 @@ final class ServletSession implements HttpSession {
         if (current.equals(copy)) {
             exchange.saveIfLate();
         } else {
+            passivate();
             repository.save(current);
         }
     }
@@ -79,39 +115,74 @@ final class ServletSession implements HttpSession {
             phase.set(Phase.ENDED);
         } else if (phase.compareAndSet(Phase.VALID, Phase.ENDING)) {
             Set<String> endedIds = Set.of();
+            boolean isFirst;
             try {
-                endedIds = repository.end(copy);
-                listeners.destroyed(this, copy);
+                isFirst = repository.end(copy);
+                endedIds = copy.ids();
+                if (isFirst) {
+                    listeners.destroyed(this, copy);
+                }
             } finally {
                 phase.set(Phase.ENDED);
                 exchange.detach(copy, endedIds);
+            }
+            if (isFirst) {
+                unbindAll();
             }
         }
     }
 
     @Override
     public @Nullable Object getAttribute(@Nullable String name) {
+        if (SOCKET_LISTENER.equals(name)) {
+            requireValid(copy);
+            return socketListener;
+        }
         DynamoSession current = current();
-        return name == null ? null : current.getAttribute(name);
+        return name == null ? null : read(current, name);
+    }
+
+    private @Nullable Object read(DynamoSession session, String name) {
+        Object value = session.getAttribute(name);
+        active.activate(name, value);
+        return value;
+    }
+
+    private static List<String> namesIn(DynamoSession session) {
+        return session.getAttributeNames().stream()
+                .filter(name -> !name.equals(SessionState.PROVIDER_LOGIN))
+                .toList();
     }
 
     @Override
     public Enumeration<String> getAttributeNames() {
-        return Collections.enumeration(current().getAttributeNames());
+        return Collections.enumeration(namesIn(current()));
     }
 
     @Override
-    public void setAttribute(String name, @Nullable Object value) {
+    public void setAttribute(@Nullable String name, @Nullable Object value) {
+        if (name == null) {
+            throw new IllegalArgumentException("name = null; allowed: the name of an attribute");
+        } else if (name.equals(SOCKET_LISTENER)) {
+            socketListener = value;
+            return;
+        }
         change(current(), session -> {
-            Object old = session.getAttribute(name);
+            Object old = read(session, name);
+            SessionListeners.bind(this, name, old, value);
             session.setAttribute(name, value);
-            listeners.attributeChanged(this, name, old, value);
+            active.replace(name, value);
+            listeners.attributeChanged(this, session, name, old, value);
         });
     }
 
     @Override
-    public void removeAttribute(String name) {
-        setAttribute(name, null);
+    public void removeAttribute(@Nullable String name) {
+        if (name == null) {
+            current();
+        } else {
+            setAttribute(name, null);
+        }
     }
 
     @Override

@@ -75,7 +75,7 @@ final class SessionExchange {
             @Override
             public void onComplete(AsyncEvent event) {
                 isAsync = false;
-                touch();
+                finishHandler();
                 save();
             }
 
@@ -109,11 +109,14 @@ final class SessionExchange {
         }
     }
 
-    /** Restarts the session's idle time, which counts from the end of a request. */
-    void touch() {
+    /** Restarts the session's idle time, which counts from the end of a request, and passivates its attributes. */
+    void finishHandler() {
         Attached current = attached;
         if (current != null) {
             current.stored.touch();
+            if (!isAsync) {
+                current.session.passivate();
+            }
         }
     }
 

@@ -32,6 +32,10 @@ final class SessionIdResolver implements HttpSessionIdResolver {
                 });
     }
 
+    boolean usesCookies() {
+        return configured instanceof CookieHttpSessionIdResolver;
+    }
+
     /** Chooses among several beans by name, as the injection into Spring Session's configuration does. */
     private static <T> Optional<T> find(BeanFactory beans, Class<T> type, String name) {
         ObjectProvider<T> candidates = beans.getBeanProvider(type);

@@ -57,10 +57,7 @@ final class SessionIndex {
      * its key, so that a slow request with an old, shorter timeout cannot make the current entry expire early.
      */
     void add(String key, SessionState state, Session session) {
-        if (state.user().isEmpty()) {
-            return;
-        }
-        Set<String> hashes = new LinkedHashSet<>(Set.of(state.user()));
+        Set<String> hashes = new LinkedHashSet<>(state.user().isEmpty() ? Set.of() : Set.of(state.user()));
         furtherIndexes.resolveIndexesFor(session).forEach((name, value) -> hashes.add(hash(name, value)));
         for (String hash : hashes) {
             store.update(

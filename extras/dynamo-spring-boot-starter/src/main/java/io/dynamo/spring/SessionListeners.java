@@ -8,24 +8,22 @@ import jakarta.servlet.http.HttpSessionBindingListener;
 import jakarta.servlet.http.HttpSessionEvent;
 import jakarta.servlet.http.HttpSessionIdListener;
 import jakarta.servlet.http.HttpSessionListener;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.catalina.Globals;
-import org.apache.catalina.WebResourceRoot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
-import org.springframework.boot.web.servlet.ServletListenerRegistrationBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.session.Session;
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDeletedEvent;
+import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
 import org.springframework.web.context.WebApplicationContext;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
@@ -48,12 +46,15 @@ final class SessionListeners implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        lifecycle = find(HttpSessionListener.class);
-        ids = find(HttpSessionIdListener.class);
-        attributes = find(HttpSessionAttributeListener.class);
+        List<?> adapted = context.getBeansOfType(SessionEventHttpSessionListenerAdapter.class).values().stream()
+                .flatMap(SessionListeners::takeListeners)
+                .toList();
+        lifecycle = find(HttpSessionListener.class, adapted);
+        ids = find(HttpSessionIdListener.class, List.of());
+        attributes = find(HttpSessionAttributeListener.class, List.of());
         List<String> names = lifecycle.stream()
+                .filter(listener -> !isTomcats(listener))
                 .map(listener -> listener.getClass().getName())
-                .filter(name -> !name.startsWith("org.apache.tomcat."))
                 .toList();
         if (!names.isEmpty()) {
             LOG.warn(
@@ -63,30 +64,22 @@ final class SessionListeners implements SmartInitializingSingleton {
         }
     }
 
-    /** The Servlet API cannot list listeners. Only the container knows a {@code @WebListener}, for example. */
-    private <L> List<L> find(Class<L> type) {
-        Object resources = servletContext().getAttribute(Globals.RESOURCES_ATTR);
-        Stream<Object> registered = resources != null
-                ? Tomcat.listeners(resources)
-                : context.getBeanProvider(ServletListenerRegistrationBean.class)
-                        .orderedStream()
-                        .filter(registration -> registration.isEnabled())
-                        .map(registration -> registration.getListener());
-        return Stream.concat(registered, context.getBeanProvider(type).orderedStream())
-                .filter(type::isInstance)
-                .map(type::cast)
+    private <L> List<L> find(Class<L> type, List<?> adapted) {
+        return Stream.<Stream<?>>of(
+                        ContainerListeners.of(servletContext(), context),
+                        context.getBeanProvider(type).orderedStream(),
+                        adapted.stream())
+                .flatMap(listeners -> listeners.filter(type::isInstance).map(type::cast))
                 .distinct()
                 .toList();
     }
 
-    /** Is loaded only on Tomcat. */
-    private static final class Tomcat {
-        static Stream<Object> listeners(Object resources) {
-            var application = ((WebResourceRoot) resources).getContext();
-            return Stream.of(application.getApplicationLifecycleListeners(), application.getApplicationEventListeners())
-                    .filter(Objects::nonNull)
-                    .flatMap(Stream::of);
-        }
+    /** Empties an adapter of Spring Session, which has no getter, so that its listeners are called only from here. */
+    private static Stream<?> takeListeners(SessionEventHttpSessionListenerAdapter adapter) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(adapter);
+        List<?> listeners = (List<?>) Objects.requireNonNull(fields.getPropertyValue("listeners"));
+        fields.setPropertyValue("listeners", List.of());
+        return listeners.stream();
     }
 
     ServletContext servletContext() {
@@ -102,23 +95,42 @@ final class SessionListeners implements SmartInitializingSingleton {
         tell(ids, listener -> listener.sessionIdChanged(new HttpSessionEvent(session), formerId));
     }
 
+    /** Announces the end of a session, which can still be read. */
     void destroyed(HttpSession session, Session stored) {
-        List<HttpSessionListener> reversed = new ArrayList<>(lifecycle);
-        Collections.reverse(reversed);
-        tell(reversed, listener -> listener.sessionDestroyed(new HttpSessionEvent(session)));
+        tell(lifecycle.reversed(), listener -> listener.sessionDestroyed(new HttpSessionEvent(session)));
         guard(() -> context.publishEvent(new SessionDeletedEvent(this, stored)));
-        for (String name : stored.getAttributeNames()) {
-            guard(() -> attributeChanged(session, name, stored.getAttribute(name), /* value= */ null));
-        }
     }
 
+    /** Unbinds the attributes of a session that is no longer valid. */
+    void unbindAll(HttpSession session, Session stored, Collection<String> names) {
+        names.forEach(name ->
+                guard(() -> attributeChanged(session, stored, name, stored.getAttribute(name), /* value= */ null)));
+    }
+
+    /** Tells an older Tomcat, whose own listener closes the WebSockets of a session. */
+    void closeWebSockets(HttpSession session) {
+        tell(
+                lifecycle.stream().filter(SessionListeners::isTomcats).toList(),
+                listener -> listener.sessionDestroyed(new HttpSessionEvent(session)));
+    }
+
+    private static boolean isTomcats(Object listener) {
+        return listener.getClass().getName().startsWith("org.apache.tomcat.");
+    }
+
+    /** Tells a value that is about to become an attribute. */
     @SuppressWarnings("ReferenceEquality") // Setting the same object again does not rebind it.
-    void attributeChanged(HttpSession session, String name, @Nullable Object old, @Nullable Object value) {
+    static void bind(HttpSession session, String name, @Nullable Object old, @Nullable Object value) {
         if (old != value && value instanceof HttpSessionBindingListener bound) {
             guard(() -> bound.valueBound(new HttpSessionBindingEvent(session, name, value)));
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // as in bind
+    void attributeChanged(
+            HttpSession session, Session stored, String name, @Nullable Object old, @Nullable Object value) {
         if (old != value && old instanceof HttpSessionBindingListener unbound) {
-            guard(() -> unbind(unbound, new HttpSessionBindingEvent(session, name, old)));
+            guard(() -> unbind(unbound, new HttpSessionBindingEvent(session, name, old), stored));
         }
         if (old == null && value != null) {
             tell(attributes, listener -> listener.attributeAdded(new HttpSessionBindingEvent(session, name, value)));
@@ -130,10 +142,10 @@ final class SessionListeners implements SmartInitializingSingleton {
     }
 
     /** The callback that destroys a session-scoped bean was stored apart from it, and has only an outdated copy. */
-    private void unbind(HttpSessionBindingListener value, HttpSessionBindingEvent event) {
+    private void unbind(HttpSessionBindingListener value, HttpSessionBindingEvent event, Session stored) {
         if (event.getName().startsWith(DESTRUCTION_CALLBACK)) {
             String name = event.getName().substring(DESTRUCTION_CALLBACK.length());
-            Object bean = event.getSession().getAttribute(name);
+            Object bean = stored.getAttribute(name);
             if (bean != null
                     && context.containsLocalBean(name)
                     && context.getAutowireCapableBeanFactory() instanceof ConfigurableBeanFactory beans) {
@@ -148,7 +160,7 @@ final class SessionListeners implements SmartInitializingSingleton {
         listeners.forEach(listener -> guard(() -> call.accept(listener)));
     }
 
-    private static void guard(Runnable call) {
+    static void guard(Runnable call) {
         try {
             call.run();
         } catch (RuntimeException e) {

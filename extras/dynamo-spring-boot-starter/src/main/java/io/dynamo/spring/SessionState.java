@@ -21,6 +21,9 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
     /** The attribute in which Spring Security keeps the login. */
     static final String SECURITY_CONTEXT = "SPRING_SECURITY_CONTEXT";
 
+    /** The attribute in which {@link BackChannelLogout} keeps the identifiers of a login. Applications do not see it. */
+    static final String PROVIDER_LOGIN = "io.dynamo.spring.providerLogin";
+
     private static final Duration CLOCK_SKEW_MARGIN = Duration.ofMinutes(1);
 
     /** The longest lifetime that stores allow. Applications express "forever" as {@code Integer.MAX_VALUE} seconds. */
@@ -58,6 +61,10 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
                 : Option.expiresAfter(life.plus(CLOCK_SKEW_MARGIN));
     }
 
+    Instant expiresAt() {
+        return isEndless(timeout) ? Instant.MAX : accessed.plus(timeout);
+    }
+
     SessionState withoutAttributes() {
         return new SessionState(created, accessed, timeout, user, Map.of());
     }
@@ -87,6 +94,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
         long period = isEndless(timeout) ? Long.MAX_VALUE : Math.max(1, timeout.toSeconds());
         return user.equals(other.user)
                 && Objects.equals(attributes.get(SECURITY_CONTEXT), other.attributes.get(SECURITY_CONTEXT))
+                && Objects.equals(attributes.get(PROVIDER_LOGIN), other.attributes.get(PROVIDER_LOGIN))
                 && timeout.equals(other.timeout)
                 && accessed.getEpochSecond() / period == other.accessed.getEpochSecond() / period;
     }
@@ -130,7 +138,7 @@ record SessionState(Instant created, Instant accessed, Duration timeout, String 
     }
 
     /** Sets a path to a JSON string, unless it has that value already. Times and Base64 need no escaping. */
-    private static Document set(Document document, String path, Object value) {
+    static Document set(Document document, String path, Object value) {
         String json = "\"" + value + "\"";
         return document.get(path).equals(Optional.of(json)) ? document : document.set(path, json);
     }

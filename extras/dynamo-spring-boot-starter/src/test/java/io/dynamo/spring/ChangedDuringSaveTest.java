@@ -132,6 +132,7 @@ class ChangedDuringSaveTest {
         conversion.addConverter(byte[].class, Object.class, new DeserializingConverter());
         return new DynamoSessionRepository(
                 node.store("sessions", Document.CODEC, Document.RECONCILER),
+                SessionOwner.alone("shop"),
                 new AttributeCodec(conversion),
                 Duration.ofMinutes(30),
                 UuidSessionIdGenerator.getInstance(),

@@ -6,13 +6,17 @@ import io.dynamo.api.Dynamo;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpSession;
 import java.awt.Point;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.session.autoconfigure.DefaultCookieSerializerCustomizer;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
@@ -32,6 +36,7 @@ import org.springframework.session.web.http.CookieSerializer;
 import org.springframework.session.web.http.DefaultCookieSerializer;
 import org.springframework.session.web.http.HeaderHttpSessionIdResolver;
 import org.springframework.session.web.http.HttpSessionIdResolver;
+import org.springframework.session.web.http.SessionEventHttpSessionListenerAdapter;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.web.util.HttpSessionMutexListener;
 
@@ -125,6 +130,55 @@ class DynamoSessionAutoConfigurationTest {
 
                     assertThat(seen).hasValue(previous.toEpochMilli());
                 });
+    }
+
+    @Test
+    void listener_inAnAdapterOfTheApplication_isToldOfEachEndOnce() {
+        RecordingListener.takeEvents();
+        application
+                .withBean(
+                        "own",
+                        SessionEventHttpSessionListenerAdapter.class,
+                        () -> new SessionEventHttpSessionListenerAdapter(List.of(new RecordingListener())))
+                .run(context -> {
+                    MockHttpServletRequest logout = new MockHttpServletRequest();
+                    logout.setCookies(firstResponse(context).getCookies());
+
+                    context.getBean(SessionRepositoryFilter.class)
+                            .doFilter(logout, new MockHttpServletResponse(), (request, _) -> {
+                                HttpSession session = ((HttpServletRequest) request).getSession();
+                                context.getBean(DynamoSessionRepository.class).deleteById(session.getId());
+                                session.invalidate();
+                            });
+
+                    assertThat(RecordingListener.takeEvents()).containsExactly("created", "destroyed with null");
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop, , shop, , true",
+        "shop, , office, , false",
+        "shop, sessions, office, sessions, true",
+        "shop, sessions, office, , false",
+        ", , , , false"
+    })
+    void applications_shareSessions_onlyByNameOrByStore(
+            String name, String store, String otherName, String otherStore, boolean isShared) {
+        named(name, store, "Shop")
+                .run(first -> named(otherName, otherStore, "Office")
+                        .withBean(
+                                Dynamo.class, () -> first.getBean(Dynamo.class), bean -> bean.setDestroyMethodName(""))
+                        .run(second -> assertThat(second.getBean(DynamoSessionRepository.class)
+                                                .findById(saved(first, "tea").getId())
+                                        != null)
+                                .isEqualTo(isShared)));
+    }
+
+    private WebApplicationContextRunner named(String name, String store, String mainClass) {
+        WebApplicationContextRunner runner = application.withBean(MainClass.class, () -> new MainClass(mainClass));
+        runner = name == null ? runner : runner.withPropertyValues("spring.application.name=" + name);
+        return store == null ? runner : runner.withPropertyValues("dynamo.http-session.store=" + store);
     }
 
     private static MockHttpServletResponse firstResponse(ApplicationContext context) throws Exception {

@@ -337,6 +337,7 @@ class DynamoSessionRepositoryTest {
     private DynamoSessionRepository repository(Store<Document> documents, String allowed) {
         return new DynamoSessionRepository(
                 documents,
+                SessionOwner.alone("shop"),
                 AttributeCodec.jdkSerialization(getClass().getClassLoader(), allowed),
                 TIMEOUT,
                 UuidSessionIdGenerator.getInstance(),

@@ -190,6 +190,7 @@ class FrozenSessionsIT {
     private static DynamoSessionRepository sessions(DynamoNode node, String nextId) {
         return new DynamoSessionRepository(
                 store(node),
+                SessionOwner.alone("shop"),
                 AttributeCodec.jdkSerialization(null, ""),
                 TIMEOUT,
                 () -> nextId,

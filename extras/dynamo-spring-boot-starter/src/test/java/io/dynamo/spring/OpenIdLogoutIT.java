@@ -18,10 +18,17 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.dynamo.api.Dynamo;
 import io.dynamo.spi.internal.Hashes;
+import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.FreePorts;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpSession;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.security.Principal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -42,11 +49,15 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.core.annotation.AuthenticationPrincipal;
+import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.oauth2.client.oidc.session.OidcSessionInformation;
+import org.springframework.security.oauth2.client.oidc.session.OidcSessionRegistry;
 import org.springframework.security.oauth2.client.registration.ClientRegistration;
 import org.springframework.security.oauth2.client.registration.ClientRegistrationRepository;
 import org.springframework.security.oauth2.client.registration.InMemoryClientRegistrationRepository;
@@ -61,6 +72,7 @@ import org.springframework.security.oauth2.server.authorization.client.Registere
 import org.springframework.security.oauth2.server.authorization.settings.AuthorizationServerSettings;
 import org.springframework.security.oauth2.server.authorization.settings.ClientSettings;
 import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.context.HttpSessionSecurityContextRepository;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.util.UriComponentsBuilder;
@@ -150,6 +162,19 @@ class OpenIdLogoutIT {
             return user == null ? "nobody" : user.getName();
         }
 
+        /** Replaces the provider's user with an account of the application, as a success handler may. */
+        @GetMapping("/map")
+        void map(HttpServletRequest request, HttpServletResponse response) {
+            var account = UsernamePasswordAuthenticationToken.authenticated("account", null, List.of());
+            new HttpSessionSecurityContextRepository().saveContext(new SecurityContextImpl(account), request, response);
+        }
+
+        @GetMapping("/hurry")
+        String hurry(HttpSession session) {
+            session.setMaxInactiveInterval(1);
+            return session.getId();
+        }
+
         @GetMapping("/sid")
         String sid(@AuthenticationPrincipal OidcUser user) {
             return user.getClaimAsString("sid");
@@ -217,6 +242,37 @@ class OpenIdLogoutIT {
         assertThat(other.get(tomcat + loginAt, "/me").body()).isEqualTo("other");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, sid", "1, 2, sub", "1, 2, sid"})
+    void backChannelLogout_endsTheSession_ofAMappedUser(int loginAt, int logoutAt, String claim) throws JOSEException {
+        String name = UUID.randomUUID().toString();
+        Visitor user = loggedInThroughTheProvider(tomcat + loginAt, name);
+        String value =
+                claim.equals("sub") ? name : user.get(tomcat + loginAt, "/sid").body();
+        user.get(tomcat + loginAt, "/map");
+        assertThat(user.get(tomcat + loginAt, "/me").body()).isEqualTo("account");
+
+        assertThat(backChannelLogout(tomcat + logoutAt, key, claim, value)).isEqualTo(200);
+
+        assertThat(user.get(tomcat + loginAt, "/me").body()).isEqualTo("nobody");
+    }
+
+    /** The registry cannot be read without removing the entry, so the test waits for the heap to release it. */
+    @Test
+    void expiredLogin_leavesTheRegistry() {
+        OidcSessionRegistry registry = contexts.getFirst().getBean(OidcSessionRegistry.class);
+        String id =
+                loggedInThroughTheProvider(dynamo, "idle").get(dynamo, "/hurry").body();
+        Reference<?> login = entryOf(id, registry);
+
+        ChildProcess.patiently("the login is dropped")
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    System.gc();
+                    return login.refersTo(null);
+                });
+    }
+
     @Test
     void backChannelLogout_withAnotherSignature_endsNothing() throws JOSEException {
         Visitor user = loggedInThroughTheProvider(dynamo, "kept");
@@ -225,6 +281,12 @@ class OpenIdLogoutIT {
         assertThat(backChannelLogout(otherDynamo, wrong, "sub", "kept")).isEqualTo(400);
 
         assertThat(user.get(dynamo, "/me").body()).isEqualTo("kept");
+    }
+
+    private static Reference<?> entryOf(String id, OidcSessionRegistry registry) {
+        OidcSessionInformation entry = registry.removeSessionInformation(id);
+        registry.saveSessionInformation(entry);
+        return new WeakReference<>(entry);
     }
 
     private int backChannelLogout(int port, RSAKey signer, String claim, String value) throws JOSEException {

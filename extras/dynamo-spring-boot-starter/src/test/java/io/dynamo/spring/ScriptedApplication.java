@@ -88,10 +88,13 @@ class ScriptedApplication {
                 .build();
     }
 
-    /** Registers the listener with the container alone, as {@code @WebListener} does. */
+    /** Registers the listener with the container alone, as {@code @WebListener} does, and sets its timeout. */
     @Bean
     static ServletContextInitializer listener() {
-        return context -> context.addListener(new RecordingListener());
+        return context -> {
+            context.addListener(new RecordingListener());
+            context.setSessionTimeout(7);
+        };
     }
 
     /** Takes its time, so that an asynchronous handler can commit the response while the cookie is being written. */
@@ -259,10 +262,32 @@ class ScriptedApplication {
                 // Moves the following steps relative to the save that runs when a request turns asynchronous.
                 case "work" -> LockSupport.parkNanos(Integer.parseInt(value) * 300_000L);
                 case "show" -> seen.add(show(request));
-                default -> throw new IllegalArgumentException(step);
+                default -> seen.add(probe(words[0], request));
             }
         }
         return seen.toString();
+    }
+
+    /** Runs a step that checks one sentence of the Servlet API. */
+    private static String probe(String verb, HttpServletRequest request) {
+        try {
+            switch (verb) {
+                case "bind" -> request.getSession().setAttribute(Probe.NAME, new Probe());
+                case "unbind" -> request.getSession().removeAttribute(Probe.NAME);
+                case "count" -> {
+                    return "" + ((Probe) request.getSession().getAttribute(Probe.NAME)).count();
+                }
+                case "source" -> {
+                    return request.isRequestedSessionIdFromCookie() + " " + request.isRequestedSessionIdFromURL();
+                }
+                case "set-null" -> request.getSession().setAttribute(null, "value");
+                case "remove-null" -> request.getSession().removeAttribute(null);
+                default -> throw new UnsupportedOperationException(verb);
+            }
+            return "done";
+        } catch (IllegalArgumentException e) {
+            return "bad argument";
+        }
     }
 
     private String attempt(String verb, HttpServletRequest request, HttpServletResponse response) {

@@ -22,6 +22,7 @@ class SessionFormatTest {
                 .store("sessions", Document.CODEC, Document.RECONCILER);
         DynamoSessionRepository sessions = new DynamoSessionRepository(
                 store,
+                SessionOwner.alone("shop"),
                 AttributeCodec.jdkSerialization(null, ""),
                 Duration.ofMinutes(30),
                 () -> "0123456789abcdef",

@@ -1,9 +1,13 @@
 package io.dynamo.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.testsupport.Tier;
+import jakarta.servlet.ServletContext;
+import jakarta.websocket.server.ServerContainer;
+import jakarta.websocket.server.ServerEndpointConfig;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.context.WebApplicationContext;
 
 /**
- * For requests that follow one another, an application sees on two alternating instances what it would see with
+ * For requests that follow one another, an application sees on two alternating instances, and on Jetty, what it would see with
  * Tomcat's own sessions. A seed reproduces the requests, but not the timing of asynchronous handlers.
  */
 @Tag("deep")
@@ -37,10 +42,12 @@ class SessionLawIT {
     private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
     private List<Integer> tomcat;
     private List<Integer> dynamo;
+    private List<Integer> onJetty;
 
     @BeforeAll
     void start() {
         dynamo = List.of(port(instance()), port(sharingTheNode()));
+        onJetty = List.of(port(sharingTheNode().properties(ContainerChoice.JETTY + "=true")));
         tomcat = List.of(port(sharingTheNode()
                 .properties("spring.autoconfigure.exclude=" + DynamoSessionAutoConfiguration.class.getName())));
     }
@@ -61,7 +68,7 @@ class SessionLawIT {
         for (int i = 0; i < histories; i++) {
             List<String> history = history(new Random(first + i));
             List<String> expected = play(history, tomcat);
-            List<String> actual = play(history, dynamo);
+            List<String> actual = play(history, (first + i) % 3 == 0 ? onJetty : dynamo);
             requests += actual.size();
             for (int n = 0; n < expected.size(); n++) {
                 if (!expected.get(n).equals(actual.get(n))) {
@@ -127,6 +134,12 @@ class SessionLawIT {
                 "/text?steps=forget,set:a:1,remove:a,invalidate,events",
                 "/text?steps=forget,buy::1 /text?steps=buy::2 /text?steps=invalidate,events",
                 "/text?steps=forget,set:a:1 /login?password=secret&username=al /logout /text?steps=events",
+                "/text?steps=forget,bind,count /text?steps=count /text?steps=count,bind /text?steps=unbind,events",
+                "/text?steps=forget,bind,count /text?steps=invalidate,events",
+                "/callable?steps=bind,count /completed?steps=count /thrown?steps=count /text?steps=count",
+                // Other sentences of the API
+                "/text?steps=source,set:a:1 /text?steps=source",
+                "/text?steps=set-null,remove-null",
                 // A session that the application keeps after its request
                 "/text?steps=set:a:1 /text?steps=set:a:2 /text?steps=kept-get,kept-set",
                 "/text?steps=set:a:1 /text?steps=kept-access",
@@ -135,7 +148,46 @@ class SessionLawIT {
     void history_looksAsWithTomcatsSessions(String requests) {
         List<String> history = List.of(requests.split(" "));
 
-        assertThat(play(history, dynamo)).isEqualTo(play(history, tomcat)).noneMatch(seen -> seen.contains("-> 500"));
+        List<String> expected = play(history, tomcat);
+
+        assertThat(play(history, dynamo))
+                .isEqualTo(expected)
+                .noneMatch(seen -> seen.startsWith("/thrown") != seen.contains("-> 500"));
+        assertThat(play(history, onJetty)).as("on Jetty").isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void webSocket_servesItsUser_untilTheSessionEndsAnywhere(boolean isOurs) throws InterruptedException {
+        List<Integer> ports = isOurs ? dynamo : tomcat;
+        List<Visitor> users = List.of(new Visitor(), new Visitor(), new Visitor());
+        List<BrowserSocket> sockets = new ArrayList<>();
+        for (Visitor user : users) {
+            send(user, ports.getFirst(), "/login?password=secret&username=alice");
+            sockets.add(user.openSocket(ports.getFirst()));
+            assertThat(sockets.getLast().ask()).isEqualTo("alice");
+            send(user, ports.getLast(), "/text?steps=renew");
+        }
+        System.gc(); // A connection is watched only as long as the container refers to it.
+
+        send(users.get(0), ports.getLast(), "/logout");
+        send(users.get(1), ports.getLast(), "/text?steps=seconds::1");
+        Thread.sleep(2_100);
+        send(users.get(1), ports.getLast(), SHOW); // Tomcat itself looks for expired sessions only once a minute.
+
+        assertThat(sockets.get(0).next()).isEqualTo("closed with 1008");
+        assertThat(sockets.get(1).next()).isEqualTo("closed with 1008");
+        assertThat(sockets.get(2).ask()).isEqualTo("alice");
+    }
+
+    @Test
+    void login_atAnotherApplicationOfTheCluster_doesNotCount() {
+        int office = port(sharingTheNode().properties("spring.application.name=office"));
+        Visitor customer = new Visitor();
+        send(customer, dynamo.getFirst(), "/login?password=secret&username=alice");
+
+        assertThat(send(customer, office, SHOW)).endsWith("null null[no session]");
+        assertThat(send(customer, dynamo.getLast(), SHOW)).contains("alice");
     }
 
     @Test
@@ -234,6 +286,13 @@ class SessionLawIT {
     private int port(SpringApplicationBuilder application) {
         ConfigurableApplicationContext context = application.run();
         contexts.add(context);
+        ServletContext container = ((WebApplicationContext) context).getServletContext();
+        if (container.getAttribute(ServerContainer.class.getName()) instanceof ServerContainer sockets) {
+            assertThatNoException()
+                    .isThrownBy(() -> sockets.addEndpoint(
+                            ServerEndpointConfig.Builder.create(BrowserSocket.Server.class, "/socket")
+                                    .build()));
+        }
         return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
 

@@ -34,6 +34,7 @@ class SessionLookupSimTest {
     private int ids;
     private final DynamoSessionRepository sessions = new DynamoSessionRepository(
             store,
+            SessionOwner.alone("shop"),
             AttributeCodec.jdkSerialization(null, ""),
             Duration.ofMinutes(30),
             () -> "id-" + ids++,

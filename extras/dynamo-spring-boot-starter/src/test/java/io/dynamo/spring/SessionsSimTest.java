@@ -244,7 +244,12 @@ class SessionsSimTest {
 
     private DynamoSessionRepository repository(Store<Document> store) {
         return new DynamoSessionRepository(
-                store, AttributeCodec.jdkSerialization(null, ""), TIMEOUT, () -> id, () -> now);
+                store,
+                SessionOwner.alone("shop"),
+                AttributeCodec.jdkSerialization(null, ""),
+                TIMEOUT,
+                () -> id,
+                () -> now);
     }
 
     /** Returns a store whose calls let virtual time pass until they are done. */

@@ -50,6 +50,17 @@ final class Visitor {
         return send(request(port, path));
     }
 
+    BrowserSocket openSocket(int port) {
+        BrowserSocket socket = new BrowserSocket();
+        socket.attach(HttpClient.newBuilder()
+                .cookieHandler(cookies)
+                .build()
+                .newWebSocketBuilder()
+                .buildAsync(URI.create("ws://127.0.0.1:" + port + "/socket"), socket)
+                .join());
+        return socket;
+    }
+
     /** Uses a new connection, because Tomcat closes one after an error, and the client would not repeat a post. */
     private CompletableFuture<HttpResponse<String>> send(HttpRequest.Builder request) {
         HttpClient http = HttpClient.newBuilder()
