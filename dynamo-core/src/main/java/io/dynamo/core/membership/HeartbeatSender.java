@@ -110,7 +110,9 @@ final class HeartbeatSender {
         if (number > Math.max(0, lastNumber.get() - sentNanos.length()) && number <= lastNumber.get()) {
             long tripNanos = services.runtime().nanoTime() - sentNanos.get(Math.floorMod(number, sentNanos.length()));
             link.recordRoundTrip(tripNanos);
-            link.promptness().recordHeartbeat(tripNanos - link.distanceNanos(), services.runtime().nanoTime());
+            link.promptness()
+                    .recordHeartbeat(
+                            tripNanos - link.distanceNanos(), services.runtime().nanoTime());
             response.clocks()
                     .forEach((member, millis) -> services.clock().recordIndirectReading(member, millis, tripNanos));
             services.clock().recordReading(link.id(), response.heartbeat().wallMillis(), tripNanos);
