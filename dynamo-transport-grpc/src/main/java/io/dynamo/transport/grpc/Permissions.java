@@ -1,6 +1,5 @@
 package io.dynamo.transport.grpc;
 
-import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.PluginConfig;
 import java.util.EnumMap;
@@ -9,12 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,17 +17,9 @@ import java.util.regex.Pattern;
  * Holds the settings under {@code transport.grpc.access}: what clients may do, by the names in their certificates.
  *
  * @param enabled whether access is configured, even if nothing is granted
- * @param granted for each client name and permission, the stores to which it applies; empty for a name that was looked
- *     up in vain
- * @param lookup reads a key from a source that cannot list its names
+ * @param granted for each listed client and permission, the stores to which it applies
  */
-record Permissions(
-        boolean enabled,
-        ConcurrentMap<String, Map<Permission, Set<String>>> granted,
-        Function<String, Optional<Setting>> lookup) {
-
-    /** Matches the names that are looked up. A source might give other characters a meaning, as in a URL or a path. */
-    private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}\\p{N}_ .@*-]+");
+record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> granted, UnlistedClients unlisted) {
 
     /** Stands for all stores, and for the cluster as a whole. */
     static final String ALL = "*";
@@ -51,7 +38,7 @@ record Permissions(
     }
 
     static Permissions read(PluginConfig config) {
-        ConcurrentMap<String, Map<Permission, Set<String>>> granted = new ConcurrentSkipListMap<>();
+        Map<String, Map<Permission, Set<String>>> granted = new LinkedHashMap<>();
         List<String> keys = config.keys().stream()
                 .filter(key -> key.matches("access(\\..*)?"))
                 .toList();
@@ -70,33 +57,16 @@ record Permissions(
                 config.refuse(key, "a section with read, write or admin for each client");
             }
         }
-        return new Permissions(!keys.isEmpty(), granted, config::lookUp);
+        return new Permissions(!keys.isEmpty(), granted, new UnlistedClients(config::lookUp, System::nanoTime));
     }
 
     private Map<Permission, Set<String>> grantedTo(String name) {
-        return enabled ? granted.computeIfAbsent(name, this::lookUp) : Map.of();
+        Map<Permission, Set<String>> listed = granted.get(name);
+        return listed != null ? listed : unlisted.grantedTo(name);
     }
 
-    /** Reads the permissions of an unlisted client. If that fails, its call is refused, and the next one tries again. */
-    private Map<Permission, Set<String>> lookUp(String name) {
-        if (!PLAIN_NAME.matcher(name).matches()) {
-            return Map.of();
-        }
-        Map<String, Setting> found = new LinkedHashMap<>();
-        try {
-            for (Permission permission : Permission.values()) {
-                String key = "access." + name + "." + permission.name().toLowerCase(Locale.ROOT);
-                lookup.apply(key).ifPresent(setting -> found.put(key, setting));
-            }
-        } catch (RuntimeException e) {
-            throw new IllegalStateException("the node cannot read transport.grpc.access." + name, e);
-        }
-        PluginConfig config = new PluginConfig("transport.grpc", found);
-        Permissions own = read(config);
-        if (!config.problems().isEmpty()) {
-            throw new SecurityException(String.join("; ", config.problems()));
-        }
-        return own.granted.getOrDefault(name, Map.of());
+    private boolean hasPermissions(List<String> names) {
+        return names.stream().anyMatch(name -> !grantedTo(name).isEmpty());
     }
 
     private static List<String> stores(PluginConfig config, String key) {
@@ -114,7 +84,7 @@ record Permissions(
 
     /** Returns whether a certificate with these names belongs to a client. If access is not configured, all do. */
     boolean isKnownClient(List<String> names) {
-        return !enabled || names.stream().anyMatch(name -> !grantedTo(name).isEmpty());
+        return !enabled || hasPermissions(names);
     }
 
     /** Returns the stores for which the settings grant a permission to one of the names, in alphabetical order. */
@@ -126,7 +96,7 @@ record Permissions(
 
     /** Returns whether one of the names has a permission. If access is not configured, all may read and write. */
     boolean allows(List<String> names, Permission permission, String store) {
-        if (!enabled) {
+        if (!enabled && !hasPermissions(names)) {
             return permission != Permission.ADMIN;
         }
         return names.stream()

@@ -38,9 +38,11 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,6 +113,32 @@ class AccessControlTest {
         assertThat(catchThrowable(() -> permissions.isKnownClient(List.of("typo"))))
                 .isInstanceOf(SecurityException.class)
                 .hasMessageContainingAll("access.typo.admin", "true or false");
+    }
+
+    @Test
+    void unlistedClient_isRestricted_evenIfNoClientIsListed() {
+        Permissions permissions = Permissions.read(new PluginConfig("transport.grpc", Map.of())
+                .useLookup(
+                        name -> Optional.of(new Setting("orders", name)).filter(_ -> name.endsWith("reports.read"))));
+
+        assertThat(permissions.allows(List.of("reports"), Permissions.Permission.WRITE, "orders"))
+                .isFalse();
+        assertThat(permissions.allows(List.of("shop"), Permissions.Permission.WRITE, "orders"))
+                .isTrue();
+    }
+
+    @Test
+    void unlistedClient_thatTheSourceHasMissed_isLookedUpAgain() {
+        Map<String, Setting> source = new HashMap<>();
+        AtomicLong clock = new AtomicLong();
+        UnlistedClients clients = new UnlistedClients(key -> Optional.ofNullable(source.get(key)), clock::get);
+        assertThat(clients.grantedTo("reports")).isEmpty();
+
+        source.put("access.reports.read", new Setting("orders", "a test"));
+        assertThat(clients.grantedTo("reports")).isEmpty();
+        clock.addAndGet(UnlistedClients.ABSENCE_NANOS);
+
+        assertThat(clients.grantedTo("reports")).containsOnlyKeys(Permissions.Permission.READ);
     }
 
     @Test

@@ -191,7 +191,7 @@ final class DynamoProperties {
     }
 
     /**
-     * Turns access control on if a source that lists no names may grant permissions. The node asks for them when a client
+     * Turns access control on if a source that hides its names may grant permissions. The node asks for them when a client
      * connects. It cannot tell whether the source names other clients, so it must not let an unnamed one do everything.
      */
     private DynamoConfig withAccessControl(DynamoConfig config) {
@@ -200,11 +200,22 @@ final class DynamoProperties {
                         .filter(path -> !path.isBlank())
                         .isEmpty()
                 || settings.keySet().stream().anyMatch(name -> name.startsWith(ACCESS))
-                || lookupSources.stream().noneMatch(PropertyLookup::listsNoNames)) {
+                || lookupSources.stream().noneMatch(this::hidesNames)) {
             return config;
         }
-        LOG.info("A property source lists no names, so each client needs permissions under dynamo.{}", ACCESS);
+        LOG.info("A property source does not list its names, so each client needs permissions under dynamo.{}", ACCESS);
         return config.with(ACCESS, "");
+    }
+
+    private boolean hidesNames(ConfigurationPropertySource source) {
+        Set<String> listed = source instanceof IterableConfigurationPropertySource listing
+                ? propertiesOf(listing).keySet()
+                : Set.of();
+        return PropertyLookup.listsNoNames(source)
+                || settings.keySet().stream()
+                        .anyMatch(name -> !listed.contains(name)
+                                && !PropertyLookup.find(source, "dynamo." + name)
+                                        .isEmpty());
     }
 
     /** Groups a source's properties by setting name (a list has one per element). Skips the testkit's properties. */

@@ -22,6 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.AbstractEnvironment;
@@ -110,6 +112,25 @@ class LookupOnlySourceTest {
         assertThat(config(directory(Map.of()), file(tls)).settings()).containsKey("transport.grpc.access");
         assertThat(config(file(tls)).settings()).doesNotContainKey("transport.grpc.access");
         assertThat(config(directory(Map.of())).settings()).doesNotContainKey("transport.grpc.access");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db.password, true", "dynamo.transport.grpc.tls.cert, false"})
+    void tls_fromASourceThatListsNames_turnsAccessControlOn_ifTheListIsIncomplete(String listed, boolean isOn) {
+        PropertySource<?> vault = new EnumerablePropertySource<Object>("vault") {
+            @Override
+            public String[] getPropertyNames() {
+                return new String[] {listed};
+            }
+
+            @Override
+            public @Nullable Object getProperty(String name) {
+                return name.equals("dynamo.transport.grpc.tls.cert") ? "node.pem" : null;
+            }
+        };
+
+        assertThat(config(vault).settings().containsKey("transport.grpc.access"))
+                .isEqualTo(isOn);
     }
 
     @Test
