@@ -5,11 +5,12 @@ import jakarta.servlet.http.HttpSessionActivationListener;
 import jakarta.servlet.http.HttpSessionEvent;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the attributes that are {@link HttpSessionActivationListener}s. A session migrates with each request, so such an
- * attribute is activated when a request first reads it, and passivated when that request ends. Thread-safe.
+ * attribute is activated when a request first reads it, and passivated for each save. Thread-safe.
  */
 final class ActiveAttributes {
     private final HttpSession session;
@@ -31,10 +32,23 @@ final class ActiveAttributes {
         byName.compute(name, (_, _) -> value instanceof HttpSessionActivationListener listener ? listener : null);
     }
 
+    /** Passivates the attributes for a save after which the request may go on, as when its response is committed. */
+    SessionState whilePassive(Supplier<SessionState> serialization) {
+        Map<String, HttpSessionActivationListener> wereActive = Map.copyOf(byName);
+        passivateAll();
+        try {
+            return serialization.get();
+        } finally {
+            wereActive.forEach(this::activate);
+        }
+    }
+
     void passivateAll() {
-        byName.values()
-                .forEach(listener ->
-                        SessionListeners.guard(() -> listener.sessionWillPassivate(new HttpSessionEvent(session))));
-        byName.clear();
+        for (String name : byName.keySet()) {
+            HttpSessionActivationListener listener = byName.remove(name);
+            if (listener != null) {
+                SessionListeners.guard(() -> listener.sessionWillPassivate(new HttpSessionEvent(session)));
+            }
+        }
     }
 }

@@ -27,6 +27,7 @@ import org.springframework.boot.session.autoconfigure.SessionTimeout;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.env.Environment;
 import org.springframework.security.core.context.SecurityContext;
@@ -59,6 +60,7 @@ import org.springframework.web.filter.RequestContextFilter;
 @ConditionalOnBean(Dynamo.class)
 @ConditionalOnMissingBean(SessionRepository.class)
 @EnableSpringHttpSession
+@ImportRuntimeHints(SessionListeners.Hints.class)
 public final class DynamoSessionAutoConfiguration {
     DynamoSessionAutoConfiguration() {}
 

@@ -50,6 +50,7 @@ final class ServletSession implements HttpSession {
         this.exchange = exchange;
         this.repository = repository;
         this.listeners = listeners;
+        copy.setAroundSerialization(active::whilePassive);
     }
 
     /** Tells the listeners of a session that was ended through the repository. */
@@ -77,7 +78,7 @@ final class ServletSession implements HttpSession {
         listeners.closeWebSockets(this);
     }
 
-    /** Prepares the attributes for the last save of the request. */
+    /** Passivates the attributes for good, before the last save of the request. */
     void passivate() {
         active.passivateAll();
     }
@@ -102,7 +103,7 @@ final class ServletSession implements HttpSession {
         if (current.equals(copy)) {
             exchange.saveIfLate();
         } else {
-            passivate();
+            current.setAroundSerialization(active::whilePassive);
             repository.save(current);
         }
     }

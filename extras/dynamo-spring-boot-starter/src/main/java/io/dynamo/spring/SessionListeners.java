@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aot.hint.MemberCategory;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -80,6 +83,15 @@ final class SessionListeners implements SmartInitializingSingleton {
         List<?> listeners = (List<?>) Objects.requireNonNull(fields.getPropertyValue("listeners"));
         fields.setPropertyValue("listeners", List.of());
         return listeners.stream();
+    }
+
+    /** Keeps that field accessible in a native image. */
+    static final class Hints implements RuntimeHintsRegistrar {
+        @Override
+        public void registerHints(RuntimeHints hints, @Nullable ClassLoader classes) {
+            hints.reflection()
+                    .registerType(SessionEventHttpSessionListenerAdapter.class, MemberCategory.ACCESS_DECLARED_FIELDS);
+        }
     }
 
     ServletContext servletContext() {

@@ -5,36 +5,36 @@ import io.dynamo.api.document.Document;
 /**
  * Decides which sessions of a store belong to this application. Others are invisible to it, by id and by user.
  *
- * <p>A session names its owner: the hash of an application's name, or all applications that have chosen the store
- * explicitly. A session without an owner goes to the first application that saves it.
+ * <p>A session names the application that has saved it last, and says whether that one shares its sessions. All instances
+ * of an application therefore accept it while a rollout turns sharing on or off. A session without an owner goes to the
+ * first application that saves it.
+ *
+ * @param application the hash of the application's name
+ * @param isSharing whether the application has named its store
  */
-final class SessionOwner {
-    private static final String PATH = "/owner";
-    private static final String SHARED = "shared";
+record SessionOwner(String application, boolean isSharing) {
+    private static final String OWNER = "/owner";
+    private static final String SHARED = "/shared";
 
-    private final String application;
-    private final String written;
-
-    private SessionOwner(String name, boolean isShared) {
-        application = SessionIds.hash(name);
-        written = isShared ? SHARED : application;
+    static SessionOwner alone(String name) {
+        return new SessionOwner(SessionIds.hash(name), /* isSharing= */ false);
     }
 
-    static SessionOwner alone(String application) {
-        return new SessionOwner(application, /* isShared= */ false);
-    }
-
-    /** Returns an owner that also keeps the sessions which it has created before it began to share. */
-    static SessionOwner sharing(String application) {
-        return new SessionOwner(application, /* isShared= */ true);
+    static SessionOwner sharing(String name) {
+        return new SessionOwner(SessionIds.hash(name), /* isSharing= */ true);
     }
 
     boolean owns(Document session) {
-        String owner = SessionState.text(session, PATH).orElse(written);
-        return owner.equals(written) || owner.equals(application);
+        return SessionState.text(session, OWNER).orElse(application).equals(application)
+                || (isSharing && isShared(session));
     }
 
     Document claim(Document session) {
-        return SessionState.set(session, PATH, written);
+        Document owned = SessionState.set(session, OWNER, application);
+        return isSharing == isShared(session) ? owned : isSharing ? owned.set(SHARED, "true") : owned.remove(SHARED);
+    }
+
+    private static boolean isShared(Document session) {
+        return session.get(SHARED).isPresent();
     }
 }

@@ -14,6 +14,9 @@ final class Probe implements HttpSessionBindingListener, HttpSessionActivationLi
     private transient int count;
     private int passiveCount;
 
+    @SuppressWarnings("serial") // It is set only while this object is active, and must not be serialized then.
+    private Object resource;
+
     int count() {
         return ++count;
     }
@@ -21,11 +24,13 @@ final class Probe implements HttpSessionBindingListener, HttpSessionActivationLi
     @Override
     public void sessionWillPassivate(HttpSessionEvent event) {
         passiveCount = count;
+        resource = null;
     }
 
     @Override
     public void sessionDidActivate(HttpSessionEvent event) {
         count = passiveCount;
+        resource = new Object();
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -51,6 +52,9 @@ import org.springframework.web.servlet.view.RedirectView;
 @RestController
 @Import(ScriptedApplication.Cart.class)
 class ScriptedApplication {
+    /** The end of the latest request's first dispatch, on any instance. */
+    static final AtomicReference<CompletableFuture<Boolean>> LATEST_DISPATCH = new AtomicReference<>();
+
     private static final CyclicBarrier MEETING = new CyclicBarrier(2);
     private static final String DISPATCHED = "dispatched";
     private static final String INTRUDED = "intruded";
@@ -115,6 +119,7 @@ class ScriptedApplication {
         FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>((request, response, chain) -> {
             CompletableFuture<Boolean> dispatched = new CompletableFuture<>();
             request.setAttribute(DISPATCHED, dispatched);
+            LATEST_DISPATCH.set(dispatched);
             if (request.getParameter("meet") != null) { // before anything has read the session
                 meetOtherRequest();
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.dynamo.api.Dynamo;
+import io.dynamo.testsupport.ChildProcess;
 import io.dynamo.testsupport.Tier;
 import jakarta.servlet.ServletContext;
 import jakarta.websocket.server.ServerContainer;
@@ -137,6 +138,7 @@ class SessionLawIT {
                 "/text?steps=forget,bind,count /text?steps=count /text?steps=count,bind /text?steps=unbind,events",
                 "/text?steps=forget,bind,count /text?steps=invalidate,events",
                 "/callable?steps=bind,count /completed?steps=count /thrown?steps=count /text?steps=count",
+                "/text?steps=bind /chunked?steps=count,flush,count /text?steps=count",
                 // Other sentences of the API
                 "/text?steps=source,set:a:1 /text?steps=source",
                 "/text?steps=set-null,remove-null",
@@ -257,7 +259,7 @@ class SessionLawIT {
     }
 
     /** Ends by showing the session, both with the current cookie and with the one that was current halfway through. */
-    private static List<String> play(List<String> history, List<Integer> ports) {
+    private List<String> play(List<String> history, List<Integer> ports) {
         Visitor visitor = new Visitor();
         Visitor former = visitor;
         List<String> seen = new ArrayList<>();
@@ -266,6 +268,10 @@ class SessionLawIT {
                 former = visitor.copy();
             }
             seen.add(send(visitor, ports.get(seen.size() % ports.size()), path));
+            // Jetty sends a redirect while its handler goes on, so the next request would overlap.
+            if (ports.equals(onJetty) && seen.getLast().contains("-> 30")) {
+                assertThat(ScriptedApplication.LATEST_DISPATCH.get()).succeedsWithin(ChildProcess.MAX_WAIT);
+            }
         }
         seen.add(send(visitor, ports.get(seen.size() % ports.size()), SHOW));
         seen.add(send(former, ports.get(seen.size() % ports.size()), SHOW));

@@ -55,7 +55,16 @@ class SessionOwnerTest {
 
         visit(sharingShop, sharingShop.findById(id));
 
-        assertThat(sharingBlog.findById(id)).isNotNull();
+        assertThat(shop.findById(id))
+                .as("an instance that the rollout has not reached")
+                .isNotNull();
+
+        DynamoSessionRepository blog = sessionsOf(SessionOwner.alone("blog"));
+        visit(sharingBlog, sharingBlog.findById(id));
+        visit(blog, blog.findById(id));
+
+        assertThat(blog.findById(id)).isNotNull();
+        assertThat(sharingShop.findById(id)).isNull();
     }
 
     @Test
@@ -73,7 +82,7 @@ class SessionOwnerTest {
     }
 
     private static void visit(DynamoSessionRepository application, DynamoSession session) {
-        session.setLastAccessedTime(Instant.EPOCH.plusSeconds(1));
+        session.setLastAccessedTime(session.getLastAccessedTime().plusSeconds(1));
         application.save(session);
     }
 
