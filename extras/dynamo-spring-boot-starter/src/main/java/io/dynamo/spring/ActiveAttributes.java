@@ -3,6 +3,7 @@ package io.dynamo.spring;
 import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionActivationListener;
 import jakarta.servlet.http.HttpSessionEvent;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -44,7 +45,7 @@ final class ActiveAttributes {
     }
 
     void passivateAll() {
-        for (String name : byName.keySet()) {
+        for (String name : List.copyOf(byName.keySet())) {
             HttpSessionActivationListener listener = byName.remove(name);
             if (listener != null) {
                 SessionListeners.guard(() -> listener.sessionWillPassivate(new HttpSessionEvent(session)));
