@@ -127,12 +127,15 @@ final class BackChannelLogout implements OidcSessionRegistry {
     }
 
     private void record(String id, String login) {
-        if (RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
-                && current.getRequest().getSession(false) instanceof HttpSession own
-                && own.getId().equals(id)
-                && own.getAttribute(DynamoSession.SELF) instanceof DynamoSession copy) {
+        HttpSession own = RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                ? current.getRequest().getSession(false)
+                : null;
+        if (own != null && own.getId().equals(id) && own.getAttribute(DynamoSession.SELF) instanceof Session copy) {
             copy.setAttribute(SessionState.PROVIDER_LOGIN, login);
-        } else if (repository.get().findById(id) instanceof DynamoSession stored) {
+            return;
+        }
+        DynamoSession stored = repository.get().findById(id);
+        if (stored != null) {
             stored.setAttribute(SessionState.PROVIDER_LOGIN, login);
             repository.get().save(stored);
         }
