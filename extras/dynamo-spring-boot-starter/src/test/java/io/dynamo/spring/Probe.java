@@ -14,7 +14,7 @@ final class Probe implements HttpSessionBindingListener, HttpSessionActivationLi
     private transient int count;
     private int passiveCount;
 
-    @SuppressWarnings("serial") // It is set only while this object is active, and must not be serialized then.
+    @SuppressWarnings({"serial", "unused"}) // It makes the serialization of an active object fail.
     private Object resource;
 
     int count() {
