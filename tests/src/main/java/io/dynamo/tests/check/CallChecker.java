@@ -140,7 +140,7 @@ public final class CallChecker {
     }
 
     private void checkMissing(CallEvent read, CallEvent write, long mark) {
-        if (mayBeRemoved(read, write, mark)) {
+        if (mayBeRemoved(read, write, mark) || isClearedAfterExpiry(read, mark)) {
             return;
         }
         if (calls.stream().anyMatch(update -> (read.shown() & update.adds) != 0 && (update.shown() & mark) != 0)) {
@@ -159,6 +159,13 @@ public final class CallChecker {
 
     private boolean mayBeRemoved(CallEvent read, CallEvent write, long mark) {
         return removals(read, write, mark).findAny().isPresent() || (lostToDeletes(read) & mark) != 0;
+    }
+
+    /** A put that finds its key expired clears all of the old record, as a delete does, even its preserved sums. */
+    private boolean isClearedAfterExpiry(CallEvent read, long mark) {
+        return calls.stream()
+                .filter(put -> put.isPut() && (put.adds & read.shown()) != 0)
+                .anyMatch(put -> evidence.hadExpired(mark, put.endedNanos));
     }
 
     /** Returns the calls that may have seen and removed a mark before a read. */

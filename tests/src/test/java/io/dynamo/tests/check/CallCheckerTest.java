@@ -171,6 +171,20 @@ class CallCheckerTest implements CallChecker.Evidence {
         assertThat(checker.check()).hasSize(violations);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void put_clearsTheAddThatARenewalHasFound_onlyIfTheKeyHadExpired(boolean hadExpired, int violations) {
+        CallEvent renewal = call(SLOPPY, 0).writes(8, 0).returned(new Content(0, 5, 0));
+        expired = ADD;
+        expiredNanos = hadExpired ? nowNanos : Long.MAX_VALUE;
+        call(SLOPPY, 0).writes(16, CallEvent.ITEMS);
+        renewal.ended(Outcome.OK, nowNanos);
+        call(CONVERGED, 0).returned(new Content(16, 4, 0));
+        assertThat(checker.check())
+                .filteredOn(text -> text.contains("lacks a part"))
+                .hasSize(violations);
+    }
+
     /** The history of seed 1600149 of the profile swarm. */
     @ParameterizedTest
     @CsvSource({

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.testkit.internal.VirtualCluster;
 import io.dynamo.tests.health.SequentialCalls.Call;
+import io.dynamo.tests.health.SequentialCalls.Write;
 import io.dynamo.testsupport.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,8 @@ class SingleFaultSimTest {
     private static final int BACKLOG_RATE = 50_000;
     private static final int SPARSE_RATE = 40;
     private static final Duration EDGE = Duration.ofMillis(200);
+    // The default timeout, less the 600 ms in which the links return.
+    private static final Duration LAST_MOMENTS = Duration.ofMillis(2_400);
     private static final List<String> KEYS =
             IntStream.range(0, 400).mapToObj(i -> "key" + i).toList();
 
@@ -43,13 +46,24 @@ class SingleFaultSimTest {
             SequentialCalls calls = run(fault, seed);
             ended += calls.ended.size();
             for (Call call : calls.ended) {
-                if (call.missed() != null || (call.failure() != null && !calls.faulty.contains(call.node()))) {
+                boolean isStale = call.missed() != null && !hadNoTimeForPrimaries(call.missed(), fault, calls);
+                if (isStale || (call.failure() != null && !calls.faulty.contains(call.node()))) {
                     violations.add("seed " + seed + ": " + call);
                 }
             }
         }
         assertThat(ended).isGreaterThan(1_000 * SEEDS);
         assertThat(violations).isEmpty();
+    }
+
+    /** A write of the isolated node settles for fallbacks if its timeout ends while the links return (guarantees.md). */
+    private static boolean hadNoTimeForPrimaries(Write write, SingleFault fault, SequentialCalls calls) {
+        return fault == SingleFault.LINKS_RETURN_IN_TURN
+                && calls.faulty.contains(write.node())
+                && calls.ended.stream()
+                        .filter(call -> call.start().equals(write.start())
+                                && call.node().equals(write.node()))
+                        .anyMatch(call -> call.end().minus(call.start()).compareTo(LAST_MOMENTS) > 0);
     }
 
     /** Every fourth cluster has three nodes. Every third fault ends before the links time out, or about then. */
