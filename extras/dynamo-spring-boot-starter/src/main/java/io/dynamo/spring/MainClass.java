@@ -4,12 +4,14 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.stream.Stream;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * Identifies an application that has no name. One main method may start several applications, so the name also has the
- * classes that were passed to Spring Boot. Normally that is the main class itself.
+ * class that enables auto-configuration. Normally that is the main class itself.
  */
 record MainClass(String name) {
 
@@ -20,12 +22,17 @@ record MainClass(String name) {
             SpringApplication application = event.getSpringApplication();
             String name = Stream.concat(
                             Stream.ofNullable(application.getMainApplicationClass()),
-                            application.getAllSources().stream())
-                    .map(source -> source instanceof Class<?> type ? type.getName() : source.toString())
+                            application.getAllSources().stream().filter(Registrar::isApplication))
+                    .map(source -> ((Class<?>) source).getName())
                     .distinct()
                     .sorted()
                     .collect(joining(","));
             event.getApplicationContext().getBeanFactory().registerSingleton("dynamoMainClass", new MainClass(name));
+        }
+
+        private static boolean isApplication(Object source) {
+            return source instanceof Class<?> type
+                    && AnnotatedElementUtils.hasAnnotation(type, EnableAutoConfiguration.class);
         }
     }
 }
