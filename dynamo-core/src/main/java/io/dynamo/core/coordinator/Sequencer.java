@@ -121,8 +121,22 @@ public final class Sequencer {
         return true;
     }
 
+    /** Takes the write of another node's update. Only a primary passes it on, and only to an earlier one. */
+    void onForwarded(
+            StorePolicy store,
+            StoredKey key,
+            WriteCommand command,
+            WritePlan plan,
+            CompletableFuture<CoordinatedWrite> result) {
+        if (!SequencerSelection.isAtBorder(coordinator, key)
+                || coordinator.primaries().isMoving(key)
+                || !route(store, key, command, plan, result, new Peer[0])) {
+            admit(store, key, command, plan, result, /* isForwarded= */ true);
+        }
+    }
+
     /** Coordinates the first attempt of an update's write, or fails it with a {@link TurnRefusedException}. */
-    void admit(
+    private void admit(
             StorePolicy store,
             StoredKey key,
             WriteCommand command,

@@ -11,11 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the {@link Sequencer} of a key: the first healthy primary of this node's region (Dynamo §5). Nodes that agree
  * on who is up choose the same one, without a message.
+ *
+ * <p>They may disagree on whether a zone at the <em>border</em> of the region belongs to it. So only one node decides that:
+ * the first primary that is clearly near. The others send their writes to it, and it may pass them on.
  */
 public final class SequencerSelection {
 
     /** A nearby node that has answered nothing for this long is passed over, well before it counts as down. */
     static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** The nodes of a zone measure distances that differ by less than the rest up to the border. */
+    private static final long CLEARLY_NEAR_NANOS = ReadRequest.SAME_REGION_NANOS * 4 / 5;
 
     private SequencerSelection() {}
 
@@ -47,7 +53,26 @@ public final class SequencerSelection {
         return first(list, coordinator::storageOf, coordinator.runtime().nanoTime());
     }
 
+    /** Returns whether this node must pass a forwarded write on to a sequencer at the border. */
+    static boolean isAtBorder(Coordinator coordinator, StoredKey key) {
+        PreferenceList list = PreferenceList.of(coordinator.routing(), key.store(), key.partition());
+        Peer near = firstWithin(
+                CLEARLY_NEAR_NANOS,
+                list,
+                coordinator::storageOf,
+                coordinator.runtime().nanoTime());
+        return near != null && near.isSelf() && !coordinator.isSequencerOf(key);
+    }
+
     private static @Nullable Peer first(PreferenceList list, Function<Peer, StorageState> storage, long nowNanos) {
+        Peer near = firstWithin(CLEARLY_NEAR_NANOS, list, storage, nowNanos);
+        return near != null && near.isSelf()
+                ? firstWithin(ReadRequest.SAME_REGION_NANOS, list, storage, nowNanos)
+                : near;
+    }
+
+    private static @Nullable Peer firstWithin(
+            long distanceNanos, PreferenceList list, Function<Peer, StorageState> storage, long nowNanos) {
         Peer distant = null;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             Peer peer = list.peers()[rank];
@@ -55,7 +80,7 @@ public final class SequencerSelection {
                     && silenceLeftNanos(peer, nowNanos) > 0
                     && (peer.isSelf() || !peer.promptness().isSlow(nowNanos))
                     && !storage.apply(peer).rejectsNewData()) {
-                if (peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS) {
+                if (peer.distanceNanos() < distanceNanos) {
                     return peer;
                 }
                 distant = distant == null ? peer : distant;

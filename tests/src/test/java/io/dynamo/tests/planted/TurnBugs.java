@@ -15,7 +15,7 @@ final class TurnBugs {
             named("the sequencer accepts an update that has missed a version")
                     .in("Sequencer", "turn == null ? stored.countUnseenBy(seen) == 0 :", "turn == null ? true :"),
             named("each primary orders its own updates")
-                    .in("SequencerSelection", "peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS", "peer.isSelf()")
+                    .in("SequencerSelection", "peer.distanceNanos() < distanceNanos", "peer.isSelf()")
                     .inProfile("calm"),
             named("a refused update keeps no turn")
                     .in("Sequencer", "turns.put(key, turn);", "")

@@ -319,6 +319,18 @@ class TurnsSimTest {
     }
 
     @Test
+    void updates_takeTurns_acrossZonesAtTheBorderOfARegion() {
+        cluster = VirtualCluster.start(1, Map.of("east", 3, "west", 2), MEMORY);
+        cluster.distance("east", "west", Duration.ofMillis(8));
+        cluster.run(Duration.ofSeconds(20));
+
+        for (String key : List.of("k0", "k1", "k2", "k3")) {
+            assertOneChain(atOnce(cluster.ids(), 2, (node, _) -> increment(node, key)));
+        }
+        assertThat(total(Stats::missedTurns)).isZero();
+    }
+
+    @Test
     void updates_takeTurns_whileAPrimaryIsDown() {
         start(3, MEMORY);
         cluster.crash("b");
