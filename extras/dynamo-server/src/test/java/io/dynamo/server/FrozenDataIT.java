@@ -109,7 +109,7 @@ class FrozenDataIT {
 
     /** Keeps the writer working until the next release needs it. */
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void directories_ofThisBuild_keepEveryValueAndAcceptWrites(@TempDir Path temporary) throws IOException {
         FrozenDataWriter.write(temporary.resolve("release"), temporary.resolve("scratch"));
 

@@ -77,7 +77,7 @@ class DynamoPropertiesTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void everyTypo_inAPropertyOrVariable_isRefused() {
         assertThat(Typo.allRelaxed())
                 .allMatch(typo -> isRefused(new MapPropertySource("my.yaml", Map.of("dynamo." + typo.written(), "1"))))

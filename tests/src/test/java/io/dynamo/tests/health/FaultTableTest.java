@@ -82,7 +82,7 @@ class FaultTableTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void alerts_areAsDocumented(@TempDir Path directory) throws IOException {
         ContinuousIntegration.require("promtool");
         String rules = Files.readString(RULES);
