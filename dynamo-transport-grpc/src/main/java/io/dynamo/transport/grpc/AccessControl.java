@@ -1,5 +1,6 @@
 package io.dynamo.transport.grpc;
 
+import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.dynamo.api.admin.StoreMode;
@@ -110,12 +111,34 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         }
     }
 
+    /** Returns an interceptor for the whole server. It holds a client's call back until its permissions have been read. */
+    ServerInterceptor awaitingPermissions() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                List<String> names = namesToCheck(call);
+                if (names == null) {
+                    return next.startCall(call, headers);
+                }
+                CompletableFuture<Void> known = permissions.lookUp(names);
+                return known.isDone() ? next.startCall(call, headers) : new DelayedCall<>(known, call, headers, next);
+            }
+        };
+    }
+
+    private static @Nullable List<String> namesToCheck(ServerCall<?, ?> call) {
+        return RULES.get(call.getMethodDescriptor().getFullMethodName()) == Rule.NODE
+                ? null
+                : call.getAttributes().get(NAMES);
+    }
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        List<String> names = call.getAttributes().get(NAMES);
+        List<String> names = namesToCheck(call);
         String method = call.getMethodDescriptor().getFullMethodName();
-        if (names == null || RULES.get(method) == Rule.NODE) {
+        if (names == null) {
             return next.startCall(call, headers);
         }
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {

@@ -1,5 +1,7 @@
 package io.dynamo.transport.grpc;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.CompletableFuture;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.PluginConfig;
 import java.util.EnumMap;
@@ -57,7 +59,17 @@ record Permissions(boolean enabled, Map<String, Map<Permission, Set<String>>> gr
                 config.refuse(key, "a section with read, write or admin for each client");
             }
         }
-        return new Permissions(!keys.isEmpty(), granted, new UnlistedClients(config::lookUp, System::nanoTime));
+        Executor threads = Thread.ofVirtual().name("dynamo-permissions")::start;
+        return new Permissions(
+                !keys.isEmpty(), granted, new UnlistedClients(config::lookUp, System::nanoTime, threads));
+    }
+
+    /** Completes when the other methods can answer for these names, or when waiting is of no use. */
+    CompletableFuture<Void> lookUp(List<String> names) {
+        return CompletableFuture.allOf(names.stream()
+                .filter(name -> !granted.containsKey(name))
+                .map(unlisted::lookUp)
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private Map<Permission, Set<String>> grantedTo(String name) {

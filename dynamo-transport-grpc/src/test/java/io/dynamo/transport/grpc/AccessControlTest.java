@@ -83,6 +83,7 @@ class AccessControlTest {
         String[] parts = formatAndText.split(" ", 2);
         DynamoConfig config = DynamoConfig.load(Files.writeString(directory.resolve("dynamo." + parts[0]), parts[1]));
         Permissions permissions = Permissions.read(PluginConfig.select("transport.grpc", config.settings(), ""));
+        permissions.lookUp(List.of("shop", "shop.example.com", "stranger")).join();
 
         assertThat(Permissions.Permission.values())
                 .noneMatch(right -> permissions.allows(List.of("shop", "shop.example.com"), right, "carts"));
@@ -103,6 +104,7 @@ class AccessControlTest {
                 Permissions.read(new PluginConfig("transport.grpc", Map.of("access", new Setting("", "a test")))
                         .useLookup(name -> Optional.ofNullable(source.get(name)).map(text -> new Setting(text, name))));
         List<String> reports = List.of("reports.example.com");
+        permissions.lookUp(List.of("reports.example.com", "stranger", "typo")).join();
 
         assertThat(permissions.isKnownClient(reports)).isTrue();
         assertThat(permissions.allows(reports, Permissions.Permission.READ, "orders"))
@@ -120,6 +122,7 @@ class AccessControlTest {
         Permissions permissions = Permissions.read(new PluginConfig("transport.grpc", Map.of())
                 .useLookup(
                         name -> Optional.of(new Setting("orders", name)).filter(_ -> name.endsWith("reports.read"))));
+        permissions.lookUp(List.of("reports", "shop")).join();
 
         assertThat(permissions.allows(List.of("reports"), Permissions.Permission.WRITE, "orders"))
                 .isFalse();
@@ -131,7 +134,7 @@ class AccessControlTest {
     void unlistedClient_thatTheSourceHasMissed_isLookedUpAgain() {
         Map<String, Setting> source = new HashMap<>();
         AtomicLong clock = new AtomicLong();
-        UnlistedClients clients = new UnlistedClients(key -> Optional.ofNullable(source.get(key)), clock::get);
+        UnlistedClients clients = new UnlistedClients(key -> Optional.ofNullable(source.get(key)), clock::get, Runnable::run);
         assertThat(clients.grantedTo("reports")).isEmpty();
 
         source.put("access.reports.read", new Setting("orders", "a test"));
@@ -139,6 +142,20 @@ class AccessControlTest {
         clock.addAndGet(UnlistedClients.ABSENCE_NANOS);
 
         assertThat(clients.grantedTo("reports")).containsOnlyKeys(Permissions.Permission.READ);
+    }
+
+    @Test
+    void unlistedClient_whileTheSourceHangs_isRefused_andAskedForOnce() {
+        List<Runnable> lookups = new ArrayList<>();
+        UnlistedClients clients = new UnlistedClients(_ -> Optional.empty(), () -> 0, lookups::add);
+
+        assertThat(catchThrowable(() -> clients.grantedTo("reports")))
+                .hasMessageContaining("waiting for transport.grpc.access.reports");
+        var _ = clients.lookUp("reports");
+
+        assertThat(lookups).hasSize(1);
+        lookups.getFirst().run();
+        assertThat(clients.grantedTo("reports")).isEmpty();
     }
 
     @Test
@@ -315,6 +332,8 @@ class AccessControlTest {
                     case "members" -> membership;
                     default -> StoreMode.SIBLINGS;
                 });
-        return new AccessControl(Permissions.read(GrpcTransports.config(settings)), () -> (ClientService) node);
+        Permissions listed = Permissions.read(GrpcTransports.config(settings));
+        UnlistedClients none = new UnlistedClients(_ -> Optional.empty(), () -> 0, Runnable::run);
+        return new AccessControl(new Permissions(listed.enabled(), listed.granted(), none), () -> (ClientService) node);
     }
 }
