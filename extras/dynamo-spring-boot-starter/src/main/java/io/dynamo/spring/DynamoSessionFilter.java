@@ -136,7 +136,7 @@ final class DynamoSessionFilter extends SessionRepositoryFilter<DynamoSession> {
             ServletSession session = exchange.find(spring);
             T connection = super.upgrade(type);
             if (session != null) {
-                watcher.closeAtEnd(session.getId(), connection, session::closeWebSocket);
+                watcher.closeAtEnd(session.getId(), session.expiresAt(), connection, session::closeWebSocket);
             }
             return connection;
         }

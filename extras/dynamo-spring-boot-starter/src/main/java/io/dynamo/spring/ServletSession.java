@@ -1,5 +1,6 @@
 package io.dynamo.spring;
 
+import java.time.Instant;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.http.HttpSession;
 import jakarta.servlet.http.HttpSessionBindingEvent;
@@ -67,6 +68,11 @@ final class ServletSession implements HttpSession {
         List<String> names = namesIn(copy);
         names.forEach(name -> SessionListeners.guard(() -> read(copy, name)));
         listeners.unbindAll(this, copy, names);
+    }
+
+    /** Returns when the session expires, as far as this object's request knows. */
+    Instant expiresAt() {
+        return copy.expiresAt();
     }
 
     /** Closes the WebSocket that this object's request has opened. Call it when the stored session has ended. */

@@ -40,15 +40,19 @@ final class SessionWatcher implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofVirtual().name("dynamo-sessions").factory());
 
+    // Only the timer's thread uses it.
+    private boolean isFailing;
+
     /** After its creation, only the timer's thread uses it. */
     private static final class Watch {
         final @Nullable Reference<?> connection;
         final Runnable action;
         String key;
         Instant due;
-        Instant expiry = Instant.MAX;
+        Instant expiry;
 
-        Watch(String id, @Nullable Reference<?> connection, Runnable action, Instant due) {
+        Watch(String id, Instant expiry, @Nullable Reference<?> connection, Runnable action, Instant due) {
+            this.expiry = expiry;
             this.key = SessionIds.key(id);
             this.connection = connection;
             this.action = action;
@@ -68,39 +72,48 @@ final class SessionWatcher implements AutoCloseable {
 
     /**
      * Runs an action within seconds of the end of a session, as long as a connection exists. The container does not
-     * report that a connection has closed, but it releases the object then.
+     * report that a connection has closed, but it releases the object then. {@code expiry} holds until the first read.
      */
-    void closeAtEnd(String id, Object connection, Runnable action) {
-        watch(id, new WeakReference<>(connection), action);
+    void closeAtEnd(String id, Instant expiry, Object connection, Runnable action) {
+        watch(id, expiry, new WeakReference<>(connection), action);
     }
 
     /** Runs an action some time after the end of a session. This takes about one read per timeout. */
     void cleanUpAfterEnd(String id, Runnable action) {
-        watch(id, /* connection= */ null, action);
+        watch(id, Instant.MAX, /* connection= */ null, action);
     }
 
     /** The current request may not have saved the session yet. */
-    private void watch(String id, @Nullable Reference<?> connection, Runnable action) {
-        watches.add(new Watch(id, connection, action, clock.instant().plus(INTERVAL)));
+    private void watch(String id, Instant expiry, @Nullable Reference<?> connection, Runnable action) {
+        watches.add(new Watch(id, expiry, connection, action, clock.instant().plus(INTERVAL)));
     }
 
     /** Reads the sessions that are due. */
     void check() {
         watches.removeIf(watch -> watch.connection != null && watch.connection.refersTo(null));
         Instant now = clock.instant();
-        watches.stream()
-                .filter(watch -> !watch.due.isAfter(now))
+        List<Watch> due =
+                watches.stream().filter(watch -> !watch.due.isAfter(now)).toList();
+        long unread = due.stream()
                 .gather(Gatherers.windowFixed(KEYS_PER_READ))
-                .forEach(this::check);
+                .mapToLong(this::check)
+                .sum();
+        if (unread > 0 && !isFailing) {
+            LOG.warn("Cannot read {} HTTP sessions; meanwhile, WebSockets close only at the last known expiry", unread);
+        }
+        isFailing = unread > 0;
     }
 
-    private void check(List<Watch> due) {
+    /** Returns how many of the sessions could not be read. */
+    private int check(List<Watch> due) {
+        List<String> keys = due.stream().map(watch -> watch.key).distinct().toList();
         try {
-            Map<String, Document> found =
-                    read(due.stream().map(watch -> watch.key).distinct().toList());
+            Map<String, Document> found = read(keys);
             due.forEach(watch -> judge(watch, found.get(watch.key)));
+            return keys.size() - found.size();
         } catch (RuntimeException e) {
             LOG.warn("Cannot check whether HTTP sessions have ended", ForeignText.loggable(e));
+            return keys.size();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.dynamo.spring;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.DynamoConfig;
@@ -43,7 +45,7 @@ class SessionWatcherTest {
 
     private void openSocket() {
         sessions.save(session);
-        watcher.closeAtEnd(session.getId(), this, () -> actions.add("closed"));
+        watcher.closeAtEnd(session.getId(), session.expiresAt(), this, () -> actions.add("closed"));
     }
 
     @Test
@@ -60,10 +62,13 @@ class SessionWatcherTest {
         assertThat(after(SessionWatcher.INTERVAL)).containsExactly("closed");
     }
 
-    @Test
-    void connection_whoseSessionCannotBeRead_staysOpenUntilItsLastKnownExpiry() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void connection_whoseSessionCannotBeRead_staysOpenUntilItsLastKnownExpiry(boolean wasReadOnce) {
         openSocket();
-        after(SessionWatcher.INTERVAL);
+        if (wasReadOnce) {
+            after(SessionWatcher.INTERVAL);
+        }
         cluster.isolate("a");
 
         assertThat(after(Duration.ofMinutes(29))).isEmpty();
