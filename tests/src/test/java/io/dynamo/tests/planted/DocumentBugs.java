@@ -41,9 +41,11 @@ final class DocumentBugs {
                     .failsTest("UnreachablePrimariesTest", "deletePutAndUpdateIfPresent_withoutAPrimary_areNotApplied"),
             named("a merge of documents ignores the context").in("document/Merge", "tree.hasSeen(cell.dot())", "false"),
             named("a document does not subtract its deductions")
-                    .in("document/Tree", "deducted.isEmpty() ? 0 : deducted.last().total()", "0"),
+                    .in("document/Tree", "deducted.isEmpty() ? 0 : deducted.last().total()", "0")
+                    .failsTest("RecordRulesTest", "addBesideADelete_staysInACounter"),
             named("a merge of documents keeps a base that was removed")
-                    .in("document/Merge", " && !removedPathHashes.contains(Deduction.hash(path))", ""),
+                    .in("document/Merge", " && !removedPathHashes.contains(Deduction.hash(path))", "")
+                    .failsTest("CompactionTest", "removal_besideACompaction_takesTheCompactedSum"),
             named("a read ignores the tombstone metadata of a deleted document")
                     .in("TombstoneMetadata", "!read.tombstoneMetadata().isEmpty() && ", "false && ")
                     .failsTest("TombstoneMetadataTest", "deleteByToken_ofATombstone_keepsItsTombstoneMetadata"),
@@ -70,11 +72,11 @@ final class DocumentBugs {
             named("a complete read ignores hints")
                     .in("CompleteReadRequest", "nextRound : awaited)", "nextRound : new ArrayList<Peer>())")
                     .failsTest("CompactionTest", "addInAHintOnly_survivesCompaction"),
-            named("a complete read asks two of three primaries")
+            named("a complete read omits a primary")
                     .in(
                             "CompleteReadRequest",
                             "awaited.addAll(nextRound);",
-                            "awaited.addAll(nextRound.stream().limit(2).toList());")
+                            "awaited.addAll(nextRound.stream().filter(peer -> !peer.id().equals(\"b\")).toList());")
                     .failsTest("CompactionTest", "addOnOnePrimaryOnly_survivesCompaction"),
             named("a complete read asks primaries before fallbacks")
                     .in("CompleteReadRequest", "nextRound : awaited)", "awaited : nextRound)")

@@ -24,7 +24,7 @@ final class RecordBugs {
                     .breaks("I1")
                     .inProfile("healing"),
             named("a record that is created again inherits an edit of the deleted one")
-                    .in("ConcurrentCalls", "if (deleting.isEmpty()) {", "if (true) {")
+                    .in("LostEdits", "return deleteMillis != RemovalTimes.NEVER", "return false")
                     .breaks("I5")
                     .inProfile("healing")
                     .failsTest("RecordRulesTest", "editBesideADelete_staysOutOfANewRecord"),

@@ -42,7 +42,9 @@ class RecordRulesTest {
             update("b", shelf(1));
         };
 
-        assertThat(merge(EMPTY, () -> update("a", RATED), createAgain)).contains(shelf(1));
+        Shop edited = new Shop(Map.of(), List.of(5), 7);
+
+        assertThat(merge(EMPTY, () -> update("a", edited), createAgain)).contains(shelf(1));
     }
 
     @Test

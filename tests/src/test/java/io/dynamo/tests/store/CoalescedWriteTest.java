@@ -151,10 +151,12 @@ class CoalescedWriteTest {
         calls.add(text.async().update("k", old -> old).toCompletableFuture());
         cluster.time.run(Duration.ofNanos(200_000));
         cluster.text("b").put("k", "P", Context.none());
+        // It writes nothing, so no sequencer would refuse its stale read.
+        update(text, old -> old);
         append("a");
         cluster.network.deliverHeld(1);
 
-        assertThat(results()).containsExactly("", "Pa");
+        assertThat(results()).containsExactly("", "P", "Pa");
     }
 
     @Test

@@ -161,6 +161,18 @@ class CompactionTest {
     }
 
     @Test
+    void removal_besideACompaction_takesTheCompactedSum() {
+        long millis = 1_800_000_000_000L;
+        Document added = Document.EMPTY.add("/n", 5).stamp(new WriteId(millis, 1));
+        Document removed = added.remove("/n").stamp(new WriteId(millis + 120_000, 2));
+
+        Document compacted = added.compact(millis + 60_000);
+
+        assertThat(compacted.sum("/n")).isEqualTo(5);
+        assertThat(Document.RECONCILER.merge(compacted, removed).sum("/n")).isZero();
+    }
+
+    @Test
     void updateThatIsStillUnderWay_survivesCompaction() {
         try (TestCluster cluster = TestCluster.of(3, SETTINGS)) {
             litter(cluster, "a");
