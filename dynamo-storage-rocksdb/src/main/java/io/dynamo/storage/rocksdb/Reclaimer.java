@@ -1,5 +1,7 @@
 package io.dynamo.storage.rocksdb;
 
+import java.util.stream.Collectors;
+import java.util.Collections;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -190,7 +192,7 @@ final class Reclaimer {
         });
     }
 
-    /** Returns the files that may hold deleted values. All of them are obsolete by now. */
+    /** Returns the files that may hold deleted keys or values. All of them are obsolete by now. */
     private List<Path> rewriteFiles() throws RocksDBException, IOException {
         try (FlushOptions flush = new FlushOptions()) {
             db.flush(flush); // the default column family, which would keep an old log alive
@@ -203,14 +205,25 @@ final class Reclaimer {
         db.compactRange(db.getDefaultColumnFamily(), /* begin= */ null, /* end= */ null, options);
         compactTables(EnumSet.allOf(KeySpace.class));
         // Now RocksDB knows the garbage in blob files. Under load there is always new garbage, so the old files decide.
-        for (int i = 0; blobs.garbageBytes() > 0 && oldBlobs.stream().anyMatch(Files::exists); i++) {
+        for (int i = 0; blobs.garbageBytes() > 0 && !Collections.disjoint(oldBlobs, liveFiles()); i++) {
             if (i == ERASE_COLLECTIONS_MAX) {
                 old.addAll(oldBlobs);
                 break;
             }
             blobs.collect(options, tableBytes(KeySpace.RECORDS));
         }
+        // A new manifest begins with the files from before its first change, so it takes one more change to forget them.
+        db.compactRange(database.handle(KeySpace.META), /* begin= */ null, /* end= */ null, options);
+        // An old blob file that is still live has no garbage. A scan may keep the others.
+        Set<Path> live = liveFiles();
+        oldBlobs.stream().filter(file -> !live.contains(file)).forEach(old::add);
         return old;
+    }
+
+    private Set<Path> liveFiles() throws RocksDBException {
+        return db.getLiveFiles(/* flushMemtable= */ false).files.stream()
+                .map(name -> Path.of(settings.database().toString(), name))
+                .collect(Collectors.toSet());
     }
 
     /** Lists the database's files of one kind, the oldest first. Their names are numbers of at least six digits. */

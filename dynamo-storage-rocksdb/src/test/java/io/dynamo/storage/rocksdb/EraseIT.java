@@ -1,5 +1,6 @@
 package io.dynamo.storage.rocksdb;
 
+import java.util.stream.IntStream;
 import static io.dynamo.storage.rocksdb.Engines.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,6 +87,54 @@ class EraseIT {
             }
             assertThat(erased).succeedsWithin(LIMIT).isNull();
             assertThat(filesWith(deleted)).isEmpty();
+        }
+    }
+
+    @Test
+    void deletedKeys_leaveTheManifest() throws IOException {
+        byte[] key = value(40);
+        try (StorageEngine engine = Engines.open(directory)) {
+            write(engine, new WriteBatch().put(KeySpace.META, bytes("identity"), value(1)));
+            write(engine, new WriteBatch().put(KeySpace.RECORDS, key, value(1)));
+            assertThat(erase(engine)).succeedsWithin(LIMIT).isNull();
+            assertThat(filesWith(key)).anyMatch(file -> file.toString().contains("MANIFEST"));
+            write(engine, new WriteBatch().delete(KeySpace.RECORDS, key));
+
+            assertThat(erase(engine)).succeedsWithin(LIMIT).isNull();
+
+            assertThat(filesWith(key)).isEmpty();
+        }
+    }
+
+    @Test
+    void scanThatKeepsAnOldBlobFile_delaysTheCompletion() throws Exception {
+        byte[] deleted = value(100_000);
+        try (StorageEngine engine = Engines.open(directory)) {
+            WriteBatch photos = new WriteBatch().put(KeySpace.RECORDS, bytes("a"), deleted);
+            IntStream.range(0, 300).forEach(i -> photos.put(KeySpace.RECORDS, bytes("b" + i), value(100_000)));
+            write(engine, photos);
+            assertThat(erase(engine)).succeedsWithin(LIMIT).isNull();
+            write(engine, new WriteBatch().delete(KeySpace.RECORDS, bytes("a")));
+            List<Path> old = blobFiles();
+
+            CompletableFuture<@Nullable StorageException> erased = erase(engine);
+            // The scan begins after the old tables have been replaced, while the blobs are being copied.
+            while (!erased.isDone() && old.containsAll(blobFiles())) {
+                Thread.sleep(1);
+            }
+            try (StorageEngine.Scan _ = engine.scan(KeySpace.RECORDS, new byte[0], /* to= */ null)) {
+                erased.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
+                assertThat(erased.isDone() ? filesWith(deleted) : List.<Path>of()).isEmpty();
+            }
+
+            assertThat(erased).succeedsWithin(LIMIT).isNull();
+            assertThat(filesWith(deleted)).isEmpty();
+        }
+    }
+
+    private List<Path> blobFiles() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("db"))) {
+            return files.filter(file -> file.toString().endsWith(".blob")).toList();
         }
     }
 

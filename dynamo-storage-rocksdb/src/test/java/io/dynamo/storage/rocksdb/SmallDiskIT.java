@@ -1,5 +1,10 @@
 package io.dynamo.storage.rocksdb;
 
+import io.dynamo.spi.StorageException;
+import org.junit.jupiter.api.Test;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -51,6 +56,27 @@ class SmallDiskIT {
                     .isLessThan(liveBytes * 4 / 3);
         } finally {
             var unused = Engines.run("umount", disk.toString());
+        }
+    }
+
+    @Test
+    void erasure_onAFullDisk_namesTheDisk(@TempDir Path disk) throws Exception {
+        assumeTrue(
+                Engines.run("mount", "-t", "tmpfs", "-o", "size=" + DISK_BYTES, "tmpfs", disk.toString()),
+                "needs permission to mount a file system");
+        try (RocksDbStorageEngine engine = RocksDbStorageEngine.open(
+                new RocksDbSettings(disk.resolve("data"), 8 << 20, 1 << 20, 1_000, 100, 64 << 20, ""))) {
+            for (int i = 0; i < 2_000; i++) {
+                put(engine, 0, 4_000);
+            }
+            Files.write(disk.resolve("other"), new byte[(int) disk.toFile().getUsableSpace() - (2 << 20)]);
+
+            CompletableFuture<@Nullable StorageException> failure = new CompletableFuture<>();
+            engine.eraseDeleted(failure::complete);
+
+            assertThat(failure.join()).hasMessageContainingAll(disk.toString(), "the disk is", "full");
+        } finally {
+            var _ = Engines.run("umount", disk.toString());
         }
     }
 
