@@ -46,7 +46,7 @@ class DeployScriptsTest {
                 exit ${EXIT-0}
                 """);
         new Shell(directory).run("launcher='" + Path.of("deploy", "dynamo").toAbsolutePath() + "'\n" + """
-                chmod +x java; PATH=$PWD:$PATH
+                chmod +x java; PATH=$PWD:$PATH; unset JAVA_HOME
                 mkdir 'a checkout'; cd 'a checkout'; mkdir -p deploy target/lib
                 touch target/dynamo.jar; cp "$launcher" deploy; ln -s deploy/dynamo .
                 """ + script);
@@ -97,12 +97,27 @@ class DeployScriptsTest {
                 """);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"echo 'JAVA_VERSION=\"21.0.4\"' > old/release", "true"})
+    void launcher_prefersJavaHome_andNamesTheVersionThatItNeeds(String release) throws IOException {
+        inCheckout("""
+                mkdir -p old/bin 'new jdk/bin'; cp ../java 'new jdk/bin'; echo 'JAVA_VERSION="25"' > 'new jdk/release'
+                printf '#!/bin/sh\\necho openjdk version \\\\"21.0.4\\\\" 2024 >&2' > old/bin/java; chmod +x old/bin/java
+                %s
+                PATH=$PWD/old/bin:$PATH
+                ./dynamo serve 2> error || code=$?
+                [ "$code" = 1 ]; grep 'needs Java 25.*old/bin/java is Java 21.*JAVA_HOME' error
+                JAVA_HOME="$PWD/new jdk" ./dynamo serve; grep 'dynamo.jar serve' started
+                JAVA_HOME=/none ./dynamo serve 2> error || grep 'JAVA_HOME = /none' error
+                """.formatted(release));
+    }
+
     private String launch(String variable, String arguments) throws IOException {
         Files.writeString(
                 directory.resolve("java"), "#!/bin/sh\necho $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $* > started");
         new Shell(directory)
                 .run("cp '" + Path.of("deploy", "dynamo").toAbsolutePath()
-                        + "' .; touch dynamo.jar; chmod +x java; PATH=.:$PATH " + variable + "='" + OPTIONS
+                        + "' .; touch dynamo.jar; chmod +x java; unset JAVA_HOME; PATH=.:$PATH " + variable + "='" + OPTIONS
                         + "' sh dynamo " + arguments);
         return Files.readString(directory.resolve("started"));
     }
