@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 public interface AsyncClaims {
 
     /**
-     * Claims a key; see {@link Claims#claim}.
+     * Claims a key; see {@link Claims#claim}. The claim may still take effect after you have cancelled this stage or
+     * given up waiting, so release it then, through the same node or client.
      *
      * @return true if this owner holds the key; false if another one does
      */

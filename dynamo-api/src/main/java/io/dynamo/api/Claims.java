@@ -15,9 +15,11 @@ import java.util.Optional;
  *
  * <p>A key never has two owners at once, as long as a majority of its {@linkplain io.dynamo.api primary replicas} keep
  * their data and the nodes' clocks stay within {@code clock.skew-max}. Every call needs such a majority, and throws
- * {@link QuorumException} without it. A node counts only once it has reached the other primary replicas since it
- * started. After a crash, it must also have compared its data with theirs, unless all of them answer. The settings and
- * options {@code pr} and {@code pw} have no effect, and {@code r} and {@code w} can only add replicas.
+ * {@link QuorumException} without it. The settings and options {@code pr} and {@code pw} have no effect, and {@code r}
+ * and {@code w} can only add replicas.
+ *
+ * <p>The calls of one node or client for one key take turns, in the order in which they began. A call that gets no turn
+ * in time throws {@link OverloadedException}.
  *
  * <p>A call that fails with the outcome {@link Outcome#UNKNOWN} may still take effect. Repeat it with the same
  * arguments, through any node or client and at any time; it needs no write id. A call that finds an unfinished one
@@ -72,7 +74,8 @@ public interface Claims {
     Optional<String> owner(String key, Option... options);
 
     /**
-     * Ends an owner's claim, including one whose call has failed. Does nothing to the claim of another owner.
+     * Ends an owner's claim, including one whose call has failed. Does nothing to the claim of another owner. An
+     * interrupt does not end this call, and the thread stays interrupted.
      *
      * @throws ValueException if the key holds a value that is not a claim
      */

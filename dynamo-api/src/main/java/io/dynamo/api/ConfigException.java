@@ -15,7 +15,7 @@ public final class ConfigException extends DynamoException {
      * @param problems the problems, each with its location, the setting, its value and the allowed values
      */
     public ConfigException(List<String> problems) {
-        super("configuration refused:\n  " + String.join("\n  ", problems), Outcome.NOT_APPLIED, null);
+        super("configuration refused:", problems);
         this.problems = List.copyOf(problems);
     }
 

@@ -1,5 +1,11 @@
 package io.dynamo.api;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalStateException} instead.
  *
  * <p>A failed write may still have been applied, so check {@link #outcome()} before you retry it. Each subclass has
- * accessors for the details of its failure.
+ * accessors for the details of its failure. Line breaks and other control characters of a key are escaped in the message.
  */
 public abstract sealed class DynamoException extends RuntimeException
         permits QuorumException,
@@ -25,6 +31,9 @@ public abstract sealed class DynamoException extends RuntimeException
     private static final long serialVersionUID = 1L;
     private static final String RETRY_ADVICE = "; the write may have been applied: retry it with its write id ";
 
+    /** Control characters, line and paragraph separators, and those that are invisible or reverse the direction of text. */
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
     private final Outcome outcome;
     private final @Nullable WriteId writeId;
 
@@ -33,9 +42,41 @@ public abstract sealed class DynamoException extends RuntimeException
     }
 
     DynamoException(String message, Outcome outcome, @Nullable WriteId writeId, @Nullable Throwable cause) {
-        super(message, cause);
+        super(escape(message), cause);
         this.outcome = outcome;
         this.writeId = writeId;
+    }
+
+    /** Lists problems, each on a line of its own. */
+    DynamoException(String title, List<String> problems) {
+        super(Stream.concat(Stream.of(title), problems.stream()).collect(Collectors.joining("\n  ")), /* cause= */ null);
+        this.outcome = Outcome.NOT_APPLIED;
+        this.writeId = null;
+    }
+
+    /**
+     * {@return a text with its invisible characters escaped as in Java, so that a key cannot forge lines in a log} The
+     * constructors apply this to every message. Other exceptions that name a key must call it.
+     *
+     * <p><b>Internal:</b> only the modules of this library use it, and any release may change it.
+     *
+     * @hidden
+     */
+    public static String escape(String text) {
+        return INVISIBLE.matcher(text).replaceAll(found -> Matcher.quoteReplacement(escaped(found.group())));
+    }
+
+    private static String escaped(String character) {
+        return switch (character) {
+            case "\n" -> "\\n";
+            case "\r" -> "\\r";
+            case "\t" -> "\\t";
+            default ->
+                character
+                        .chars()
+                        .mapToObj(unit -> "\\u" + HexFormat.of().toHexDigits((char) unit))
+                        .collect(Collectors.joining());
+        };
     }
 
     static String retryAdvice(Outcome outcome, @Nullable WriteId writeId) {

@@ -59,6 +59,11 @@ public abstract class ForwardingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public long remainingWriteIdCapacity() {
+        return delegate().remainingWriteIdCapacity();
+    }
+
+    @Override
     public long freeBytes() {
         return delegate().freeBytes();
     }

@@ -20,6 +20,24 @@ class ClientClaimsIT {
     private static final Option PATIENT = Option.timeout(Duration.ofSeconds(10));
 
     @Test
+    void release_onAnInterruptedThread_getsThrough_andKeepsTheInterrupt() {
+        try (Clusters nodes = Clusters.open(1);
+                DynamoClient client = DynamoClient.connect(nodes.seed("a"))) {
+            Claims payments = Claims.open(client, "payments");
+            payments.claim("order", "request", PATIENT);
+
+            Thread.currentThread().interrupt();
+            try {
+                payments.release("order", "request", PATIENT);
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+
+            assertThat(payments.owner("order", PATIENT)).isEmpty();
+        }
+    }
+
+    @Test
     void simultaneousClaimants_haveOneWinner_whoseClaimExpiresByTheNodesTime() {
         try (Clusters nodes = Clusters.open(3);
                 DynamoClient client = DynamoClient.connect(nodes.seed("a"), nodes.seed("b"))) {

@@ -61,6 +61,9 @@ public interface ByteStore {
     /** Records that an application uses the store for documents, so that tools refuse to write other values. */
     default void declareDocuments() {}
 
+    /** Records that an application has opened the store for claims, so that tools refuse to write other values. */
+    default void declareClaims() {}
+
     /**
      * Returns how long an operation may take.
      *

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Triggers anti-entropy for every partition after this node has lost data, or may have
- * ({@link io.dynamo.core.datadir.CrashCheck}). Any write that this node had acknowledged may have only one copy left,
+ * ({@link io.dynamo.core.datadir.SnapshotCheck}). Any write that this node had acknowledged may have only one copy left,
  * even in partitions for which it only held hints. So no node reports itself ready until the check is done (ADR 0024).
  *
  * <p>The remaining copy may be a hint, and Merkle trees do not include hints. So the check first waits until all

@@ -488,7 +488,7 @@ final class Quorum {
         if (counts(call)) {
             return "";
         } else if (call.isInDoubt) {
-            return "it has crashed, and needs all members to check its data: start or reconnect the missing ones, or remove those that are lost";
+            return "it runs with storage.accept-snapshot, and needs all members to check its data: start or reconnect the missing ones, or remove those that are lost";
         }
         return call.hasLostData()
                 ? "it lost its data after it had answered"

@@ -19,9 +19,6 @@ public record MetaKey(String name) {
     /** The {@link RecoveryState}. */
     public static final MetaKey RECOVERY = new MetaKey("behind");
 
-    /** The start of the last incarnation that was closed cleanly; see {@link CrashCheck}. */
-    public static final MetaKey CLOSED = new MetaKey("closed");
-
     /** The cluster state, with the id of the cluster. */
     public static final MetaKey CLUSTER_STATE = new MetaKey("cluster-state");
 
@@ -58,6 +55,9 @@ public record MetaKey(String name) {
     /** By store and generation: an application has opened it for documents through this node. */
     public static final MetaKey DOCUMENT_STORE = new MetaKey("document-store/");
 
+    /** By store and generation: an application has opened it for claims through this node. */
+    public static final MetaKey CLAIM_STORE = new MetaKey("claim-store/");
+
     /** By member: the data directory that it had when this node connected to it. */
     public static final MetaKey LINKED_DIRECTORY = new MetaKey("directory/");
 
@@ -76,8 +76,14 @@ public record MetaKey(String name) {
     /** By partition: the {@link PurgeProgress} that this node has adopted from other members. */
     public static final MetaKey PURGE_ADOPTED = new MetaKey("purge-adopted/");
 
-    /** By partition: the tombstones that were purged last. */
-    public static final MetaKey PURGED = new MetaKey("purged/");
+    /** By partition: the digests of the tombstones that were purged last. */
+    public static final MetaKey PURGED = new MetaKey("purged-digests/");
+
+    /** By partition, before directory format 5: those digests with their keys. The upgrade drops them. */
+    public static final MetaKey PURGED_KEYS = new MetaKey("purged/");
+
+    /** Before directory format 5: a record of the last clean stop. The upgrade drops it. */
+    public static final MetaKey CLOSED = new MetaKey("closed");
 
     /** Never stored. Deleting it tests the disk with a commit that changes nothing. */
     public static final MetaKey NOTHING = new MetaKey("nothing");

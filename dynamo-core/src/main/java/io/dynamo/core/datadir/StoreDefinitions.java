@@ -1,5 +1,6 @@
 package io.dynamo.core.datadir;
 
+import java.util.concurrent.ConcurrentSkipListSet;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
@@ -54,6 +55,8 @@ public final class StoreDefinitions {
     // The generation of each store's data on this node. A definition's may be higher: it can arrive before the drop.
     private volatile Map<String, Long> generations = Collections.emptyMap();
     private volatile Set<String> dropping = Collections.emptySet();
+    // Names with their generations. Not gossiped: tools ask all nodes, and recognize a store that has a claim anyway.
+    private final Set<String> claimStores = new ConcurrentSkipListSet<>();
     private volatile BiConsumer<String, StoreDefinition> onDefined = (name, definition) -> {};
 
     /**
@@ -71,6 +74,7 @@ public final class StoreDefinitions {
             String[] nameAndGeneration = key.split("/", -1);
             update(nameAndGeneration[0], forDocuments(Long.parseLong(nameAndGeneration[1]))::merge);
         }
+        claimStores.addAll(meta.getAll(MetaKey.CLAIM_STORE).keySet());
         settings.stores().forEach((name, store) -> define(name, store.definition()));
     }
 
@@ -269,6 +273,18 @@ public final class StoreDefinitions {
     /** Records that an application has opened a store for documents. This holds until the store is dropped. */
     public void declareDocuments(String name) {
         decide(name, forDocuments(generation(name))::merge);
+    }
+
+    /** Records that an application has opened a store for claims. This holds until the store is dropped. */
+    public void declareClaims(String name) {
+        String current = name + '/' + generation(name);
+        if (claimStores.add(current)) {
+            persist(MetaKey.CLAIM_STORE.of(current));
+        }
+    }
+
+    public boolean isForClaims(String name) {
+        return claimStores.contains(name + '/' + generation(name));
     }
 
     private static StoreDefinition forDocuments(long generation) {

@@ -1,5 +1,6 @@
 package io.dynamo.core.embedded;
 
+import io.dynamo.api.DynamoException;
 import static io.dynamo.core.versioning.ContextTokens.scope;
 
 import io.dynamo.api.Context;
@@ -137,6 +138,11 @@ final class NodeByteStore implements ByteStore {
     @Override
     public boolean refusesBlindPuts() {
         return !settings.store(store).blindPut();
+    }
+
+    @Override
+    public void declareClaims() {
+        services.stores().declareClaims(store);
     }
 
     @Override
@@ -293,7 +299,7 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
         if (KeyGroups.of(encodeKey(prefix)) == null) {
-            throw new IllegalArgumentException("prefix '" + prefix + "' must begin with a group, such as {room-7}");
+            throw new IllegalArgumentException("prefix '" + DynamoException.escape(prefix) + "' must begin with a group, such as {room-7}");
         }
         sessions.checkSupported(store);
         String scope = scope(store, services.stores().generation(store));

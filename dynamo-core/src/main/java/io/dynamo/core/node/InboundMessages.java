@@ -29,18 +29,12 @@ final class InboundMessages {
     private final MembershipService membership;
     private final NodeLanes lanes;
     private final RequestFilter filter;
-    private volatile boolean isClosed;
 
     InboundMessages(NodeServices services, MembershipService membership, NodeLanes lanes) {
         this.services = services;
         this.membership = membership;
         this.lanes = lanes;
         this.filter = new RequestFilter(services, membership);
-    }
-
-    /** Serves no further request, not even one that is queued. */
-    void close() {
-        isClosed = true;
     }
 
     void receive(Envelope envelope) {
@@ -177,11 +171,9 @@ final class InboundMessages {
         return !isDropping && envelope.placement() == membership.placementDigest();
     }
 
-    /** Returns false after closing, or once the sender's timeout has passed: its request would only delay others. */
+    /** Returns false once the sender's timeout has passed: its request would only delay others. */
     private boolean isAwaited(Caller caller, long arrivedNanos) {
-        return !isClosed
-                && services.runtime().nanoTime() - arrivedNanos
-                        <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros());
+        return services.runtime().nanoTime() - arrivedNanos <= TimeUnit.MICROSECONDS.toNanos(caller.timeoutMicros());
     }
 
     private void countDropped(boolean wasQueued) {

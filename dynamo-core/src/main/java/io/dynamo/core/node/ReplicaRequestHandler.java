@@ -165,7 +165,7 @@ final class ReplicaRequestHandler {
             return;
         }
         boolean isInDoubt =
-                request.isForMajority() && services.node().crashCheck().onClaim();
+                request.isForMajority() && services.node().snapshotCheck().isPending();
         String risk = request.isForMajority() ? primaries.snapshotRisk(key) : "";
         if (!risk.isEmpty()) {
             caller.reject(Rejection.Reason.RECOVERING, risk);

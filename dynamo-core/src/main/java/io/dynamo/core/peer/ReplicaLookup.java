@@ -76,17 +76,22 @@ public final class ReplicaLookup implements OwnedKeys {
 
     /**
      * Returns why this node may lack a write of a key that it has acknowledged; empty if it has them all. A node cannot
-     * tell that it was started on a snapshot, and only the primary that shares the write may know (ADR 0077).
+     * tell that it was started on a snapshot, so a majority of the primaries must have accepted it (ADR 0077).
      */
     public String snapshotRisk(StoredKey key) {
         RoutingTable table = routing.get();
-        return Stream.of(table.preferenceList(key.partition()))
+        List<Peer> primaries = Stream.of(table.preferenceList(key.partition()))
                 .limit(table.quorum(key.store()).n())
-                .filter(primary -> !primary.isSelf() && !primary.isRemoved() && !primary.hasAcceptedUs())
-                .findFirst()
-                .map(primary -> "it has not reached node " + primary.id() + " since it started, so its data may be an"
-                        + " old copy: start or reconnect that node, or remove it if it is lost")
-                .orElse("");
+                .filter(primary -> !primary.isRemoved())
+                .toList();
+        List<String> missing = primaries.stream()
+                .filter(primary -> !primary.isSelf() && !primary.hasAcceptedUs())
+                .map(Peer::id)
+                .toList();
+        return missing.isEmpty() || 2 * missing.size() < primaries.size()
+                ? ""
+                : "it has not reached a majority of the primary replicas since it started: start or reconnect "
+                        + missing;
     }
 
     private static void addFirstN(List<Peer> primaries, Peer[] list, int n) {

@@ -1,5 +1,6 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.api.WriteId;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Dot;
@@ -11,13 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Stores the {@link Dot} of a write under its {@link WriteId}: {@code [partition][time][random][store] -> [dot][key]}.
+ * Stores the {@link Dot} of a write under its {@link WriteId}: {@code [partition][time][random][store] -> [dot][hash]}.
  * So the expired entries of a partition form one range of keys.
  *
- * @param key the engine's key of the record
+ * @param keyHash the hash of the record's key, so that no erased key stays here; before directory format 5, that key
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record WriteIdEntry(Dot dot, byte[] key) {
+public record WriteIdEntry(Dot dot, byte[] keyHash) {
 
     private static final int KEY_BYTES = Short.BYTES + 2 * Long.BYTES;
     private static final int DOT_BYTES = 4 * Long.BYTES;
@@ -25,6 +26,23 @@ record WriteIdEntry(Dot dot, byte[] key) {
     // A ByteBuffer would be allocated for each write.
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    static WriteIdEntry of(Dot dot, StoredKey key) {
+        byte[] hash = new byte[Long.BYTES];
+        LONG.set(hash, 0, key.treePosition());
+        return new WriteIdEntry(dot, hash);
+    }
+
+    /** Converts an entry from before directory format 5. */
+    public static byte[] withHashedKey(byte[] stored) {
+        WriteIdEntry old = decode(stored);
+        return of(old.dot, StoredKey.parse(old.keyHash)).encode();
+    }
+
+    /** Returns whether the write was made to a key of this entry's store. */
+    boolean isFor(StoredKey key) {
+        return Arrays.equals(keyHash, of(dot, key).keyHash) || Arrays.equals(keyHash, key.bytes());
+    }
 
     static byte[] key(int partition, WriteId id, String store) {
         byte[] bytes = after(KEY_BYTES, store.getBytes(StandardCharsets.UTF_8));
@@ -35,7 +53,7 @@ record WriteIdEntry(Dot dot, byte[] key) {
     }
 
     byte[] encode() {
-        byte[] bytes = after(DOT_BYTES, key);
+        byte[] bytes = after(DOT_BYTES, keyHash);
         LONG.set(bytes, 0, dot.actor().incarnationHigh());
         LONG.set(bytes, Long.BYTES, dot.actor().incarnationLow());
         LONG.set(bytes, 2 * Long.BYTES, dot.actor().number());

@@ -1,5 +1,6 @@
 package io.dynamo.core.ring;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.spi.internal.KeyHasher;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -24,7 +25,7 @@ public final class StoredKey {
 
     private static final int PARTITION_BYTES = 2;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
 
     private final String store;
     private final int partition;
@@ -237,9 +238,9 @@ public final class StoredKey {
         return store + "/" + new String(key(), StandardCharsets.UTF_8);
     }
 
-    /** Returns the name with a question mark for each invisible character, so that a key cannot forge a log line. */
+    /** Returns the name with its invisible characters escaped, so that a key cannot forge a log line. */
     @Override
     public String toString() {
-        return INVISIBLE.matcher(name()).replaceAll("?");
+        return DynamoException.escape(name());
     }
 }

@@ -1,5 +1,7 @@
 package io.dynamo.core.tombstone;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.merkle.Digest;
@@ -15,12 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the last batch of tombstones that was {@linkplain Tombstones purged} in each partition. A primary that
  * missed the purge still has them and would send them to the others again. This replica recognizes them by their
- * digest, rejects them, and asks the other primary to purge them, too. Not thread-safe.
+ * digest, rejects them, and asks the other primary to purge them, too. A digest covers its key, so no key is kept.
+ * Not thread-safe.
  */
 final class PurgedTombstones {
 
     private final MetaStore meta;
-    private final PerPartition<Map<StoredKey, Digest>> purged = new PerPartition<>();
+    private final PerPartition<Set<Digest>> purged = new PerPartition<>();
 
     PurgedTombstones(MetaStore meta) {
         this.meta = meta;
@@ -28,12 +31,12 @@ final class PurgedTombstones {
 
     /** Returns whether a received record was purged here. */
     boolean wasPurged(StoredKey key, VersionSet set) {
-        Digest digest = lastBatch(key.partition()).get(key);
-        return digest != null && digest.equals(Digest.of(key.bytes(), set));
+        Set<Digest> batch = lastBatch(key.partition());
+        return !batch.isEmpty() && batch.contains(Digest.of(key.bytes(), set));
     }
 
-    private Map<StoredKey, Digest> lastBatch(int partition) {
-        Map<StoredKey, Digest> known = purged.get(partition);
+    private Set<Digest> lastBatch(int partition) {
+        Set<Digest> known = purged.get(partition);
         if (known == null) {
             known = decode(meta.get(MetaKey.PURGED.of(partition)));
             purged.put(partition, known);
@@ -41,27 +44,20 @@ final class PurgedTombstones {
         return known;
     }
 
-    private static Map<StoredKey, Digest> decode(byte @Nullable [] stored) {
-        Map<StoredKey, Digest> batch = new LinkedHashMap<>();
+    private static Set<Digest> decode(byte @Nullable [] stored) {
+        Set<Digest> batch = new LinkedHashSet<>();
         ByteBuffer in = ByteBuffer.wrap(stored == null ? new byte[0] : stored);
         while (in.hasRemaining()) {
-            byte[] key = new byte[in.getInt()];
-            in.get(key);
-            batch.put(StoredKey.parse(key), new Digest(in.getLong(), in.getLong()));
+            batch.add(new Digest(in.getLong(), in.getLong()));
         }
         return batch;
     }
 
     /** Stores the last batch of a partition. Tombstones of earlier batches may come back; they are purged again. */
     void purged(int partition, Map<StoredKey, Digest> batch, CommitBatch commitBatch) {
-        int bytes = 0;
-        for (StoredKey key : batch.keySet()) {
-            bytes += Integer.BYTES + key.bytes().length + Digest.BYTES;
-        }
-        ByteBuffer out = ByteBuffer.allocate(bytes);
-        batch.forEach(
-                (key, digest) -> out.putInt(key.bytes().length).put(key.bytes()).put(digest.bytes()));
+        ByteBuffer out = ByteBuffer.allocate(batch.size() * Digest.BYTES);
+        batch.values().forEach(digest -> out.put(digest.bytes()));
         MetaKey.PURGED.of(partition).put(commitBatch.writes(), out.array());
-        purged.put(partition, batch);
+        purged.put(partition, new LinkedHashSet<>(batch.values()));
     }
 }

@@ -198,4 +198,9 @@ public final class MembershipMapper {
         return status.getNodesList().stream()
                 .anyMatch(node -> node.getDocumentStoresList().contains(name));
     }
+
+    /** Returns whether a member that has answered knows that an application has opened a store for claims. */
+    public static boolean isClaimStore(ClusterStatus status, String name) {
+        return status.getNodesList().stream().anyMatch(node -> node.getClaimStoresList().contains(name));
+    }
 }

@@ -1,16 +1,24 @@
 package io.dynamo.internal.claim;
 
+import java.util.Optional;
+import java.time.Instant;
+
 /**
  * The value on which the claimants of a key agree.
  *
  * @param owner empty if the key is free
  * @param endMillis when the claim expires, in milliseconds since the Unix epoch
  */
-record Claim(String owner, long endMillis) {
+public record Claim(String owner, long endMillis) {
     static final long NEVER = Long.MAX_VALUE;
     static final Claim FREE = new Claim("", 0);
 
-    boolean isHeldAt(long millis) {
+    /** Returns when the claim expires; empty if it never does. */
+    public Optional<Instant> end() {
+        return endMillis == NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(endMillis));
+    }
+
+    public boolean isHeldAt(long millis) {
         return millis < endMillis;
     }
 }

@@ -1,5 +1,11 @@
 package io.dynamo.internal.claim;
 
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import io.dynamo.api.RequestOptions.Verb;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.internal.update.QueuedOperation;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
@@ -32,9 +38,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The call reads the key. If the state is {@linkplain ClaimState#isSettled settled} and needs no change, that is the
  * result. Otherwise the call runs a ballot: it writes a promise, reads, writes a proposal, reads, and marks the proposal
  * as chosen. The ballot is lost if either read finds a higher one. A call leaves the ballot of another call alone while
- * that makes progress. Used by one thread at a time.
+ * that makes progress.
+ *
+ * <p>The calls of one node or client take turns per key. So they do not spoil each other's ballots, and a release
+ * follows every claim that began before it. A call that changes nothing passes its read on, so that one read answers
+ * all that were waiting. Used by one thread at a time.
  */
-final class ClaimCall {
+final class ClaimCall extends QueuedOperation<Optional<String>> {
     /** How long another ballot may stand still before this call takes over, unless requests are slow. */
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     /** A step of another ballot may take this many times as long as this call's slowest step. */
@@ -59,9 +69,16 @@ final class ClaimCall {
         Claim apply(Claim current);
     }
 
-    private final StoreHandle<ClaimState> store;
-    private final Operation<Optional<String>> operation;
+    /** A read that has found a settled state. */
+    private record SettledRead(TimedRead read, ClaimState state, long startNanos) {}
+
     private final Function<TimedRead, Change> changeAt;
+    private final long arrivedNanos;
+    private BooleanSupplier isAbandoned = () -> false;
+
+    // From the call before this one, which sets it while it still has the turn.
+    private volatile @Nullable SettledRead inherited;
+
     // Fixed at the first read, so that all ballots of the call ask for the same expiry.
     private @Nullable Change change;
     // The ballot of this call; null unless all of its writes so far have succeeded.
@@ -78,25 +95,24 @@ final class ClaimCall {
 
     /** {@code changeAt} derives the change from the time of the first read. */
     ClaimCall(
-            StoreHandle<ClaimState> store,
-            Operation<Optional<String>> operation,
-            Function<TimedRead, Change> changeAt) {
-        this.store = store;
-        this.operation = operation;
+            StoreWriter<?> writer, Verb verb, String key, RequestOptions options, Function<TimedRead, Change> changeAt) {
+        super(writer, verb, key, options);
         this.changeAt = changeAt;
+        this.arrivedNanos = nanoTime();
     }
 
     Optional<String> block() {
         try {
-            return operation.call(this::read);
+            return call(() -> inTurn(this::begin));
         } catch (DynamoException e) {
             throw explained(e);
         }
     }
 
-    CompletionStage<Optional<String>> start() {
-        return operation
-                .start(this::read, store.environment().runtime.callbacks())
+    /** Once {@code isAbandoned} is true, the call proposes no change. It still ends its ballot, so that nobody waits. */
+    CompletionStage<Optional<String>> start(BooleanSupplier isAbandoned) {
+        this.isAbandoned = isAbandoned;
+        return start(() -> inTurn(this::begin), environment.runtime.callbacks())
                 .exceptionallyCompose(thrown -> {
                     Throwable failure = Failures.unwrap(thrown);
                     return CompletableFuture.failedFuture(
@@ -104,13 +120,48 @@ final class ClaimCall {
                 });
     }
 
+    private Step<Optional<String>> begin() {
+        SettledRead shared = inherited;
+        // An older read may have missed a call that returned before this one began.
+        if (shared != null
+                && shared.startNanos - arrivedNanos > 0
+                && wanted(shared.read, shared.state).equals(shared.state.claim())) {
+            return unchanged(shared);
+        }
+        change = null;
+        return read();
+    }
+
+    private Step<Optional<String>> unchanged(SettledRead read) {
+        if (successor().orElse(null) instanceof ClaimCall next && Objects.equals(next.options.r(), options.r())) {
+            next.inherited = read;
+        }
+        return result(read.state.claim());
+    }
+
+    private static Claim current(TimedRead read, ClaimState state) {
+        return state.claim().isHeldAt(read.earliestMillis()) ? state.claim() : Claim.FREE;
+    }
+
+    private Claim wanted(TimedRead read, ClaimState state) {
+        Claim current = current(read, state);
+        return isAbandoned.getAsBoolean() ? current : change(read).apply(current);
+    }
+
+    private Change change(TimedRead read) {
+        if (change == null) {
+            change = changeAt.apply(read);
+        }
+        return change;
+    }
+
     private Step<Optional<String>> read() {
-        if (operation.leftNanos() <= 0) {
-            throw new UnavailableException(operation + ": not finished within the timeout");
+        if (leftNanos() <= 0) {
+            throw new UnavailableException(this + ": not finished within the timeout");
         }
         stepStartNanos = nanoTime();
         basisNanos = ballot == null ? stepStartNanos : basisNanos;
-        return Step.await(store.bytes().getTimed(operation.key, operation.options, operation.leftNanos()), this::next);
+        return Step.await(bytes.getTimed(key, options, leftNanos()), this::next);
     }
 
     private Step<Optional<String>> next(TimedRead read) {
@@ -121,26 +172,22 @@ final class ClaimCall {
         }
         endStep();
         ClaimState state = decode(read.siblings());
-        if (change == null) {
-            change = changeAt.apply(read);
-        }
-        Claim current = state.claim().isHeldAt(read.earliestMillis()) ? state.claim() : Claim.FREE;
-        Claim wanted = change.apply(current);
+        Claim wanted = wanted(read, state);
         if (state.promised().equals(ballot)) {
             if (state.accepted().equals(ballot)) {
                 // The proposal has taken effect. The mark only saves later calls a ballot, so its write may fail.
                 return write(state.chosen(), read, () -> result(state.claim()), _ -> result(state.claim()));
             }
-            mayHaveChanged |= !wanted.equals(current);
+            mayHaveChanged |= !wanted.equals(current(read, state));
             return write(state.propose(wanted), read, this::read, this::afterFailedWrite);
         }
         ballot = null;
         basisNanos = stepStartNanos;
         // An expiry is a change like any other. Otherwise a node with a slower clock would bring the claim back.
         if (state.isSettled() && wanted.equals(state.claim())) {
-            return result(wanted);
+            return unchanged(new SettledRead(read, state, basisNanos));
         }
-        return state.isSettled() || isStalled(state) ? promise(state, read, change) : pause();
+        return state.isSettled() || isStalled(state) ? promise(state, read) : pause();
     }
 
     private ClaimState decode(Siblings read) {
@@ -148,7 +195,7 @@ final class ClaimCall {
         try {
             return values.stream().map(ClaimState.CODEC::decode).reduce(ClaimState.INITIAL, ClaimState::merge);
         } catch (IllegalArgumentException e) {
-            throw new ValueException(operation + ": " + e.getMessage(), e, read.context(), values);
+            throw new ValueException(this + ": " + e.getMessage(), e, read.context(), values);
         }
     }
 
@@ -156,11 +203,11 @@ final class ClaimCall {
         return new Step.Done<>(claim.equals(Claim.FREE) ? Optional.empty() : Optional.of(claim.owner()));
     }
 
-    private Step<Optional<String>> promise(ClaimState state, TimedRead read, Change change) {
+    private Step<Optional<String>> promise(ClaimState state, TimedRead read) {
         long round = Math.max(state.promised().round() + 1, read.latestMillis());
-        ballot = new Ballot(round, store.environment().newWriteId().random());
+        ballot = new Ballot(round, environment.newWriteId().random());
         // When the record expires on any clock, the proposal must have expired on all, and new rounds must be higher.
-        long endMillis = Math.max(round, change.apply(Claim.FREE).endMillis());
+        long endMillis = Math.max(round, change(read).apply(Claim.FREE).endMillis());
         long marginMillis = 2 * (read.latestMillis() - read.earliestMillis()) + KEEP_MILLIS;
         long keepMillis = endMillis == Claim.NEVER ? Claim.NEVER : endMillis + marginMillis;
         return write(state.promise(ballot, keepMillis), read, this::read, this::afterFailedWrite);
@@ -175,14 +222,14 @@ final class ClaimCall {
                 ClaimState.CODEC.encode(state),
                 replaced.siblings().context(),
                 state.keepUntilMillis() > EXPIRY_MILLIS_MAX ? Expiry.NEVER : new Expiry(0, state.keepUntilMillis()),
-                store.environment().newWriteId(),
+                environment.newWriteId(),
                 Attempt.ANONYMOUS,
                 Operation.UNSTAMPED,
                 /* tombstoneMetadata= */ null);
         stepStartNanos = nanoTime();
-        return operation.send(
+        return send(
                 write,
-                operation.leftNanos(),
+                leftNanos(),
                 _ -> {
                     endStep();
                     return then.get();
@@ -194,7 +241,7 @@ final class ClaimCall {
     private Step<Optional<String>> afterFailedWrite(DynamoException failure) {
         ballot = null;
         if (!(failure instanceof LimitExceededException)
-                || operation.leftNanos() < operation.timeoutNanos / PATIENCE_DIVISOR) {
+                || leftNanos() < timeoutNanos / PATIENCE_DIVISOR) {
             throw failure;
         }
         return pause();
@@ -207,15 +254,15 @@ final class ClaimCall {
             lastProgressNanos = nanoTime();
         }
         long patienceNanos = Math.max(PATIENCE_NANOS, PATIENCE_STEPS * slowestStepNanos);
-        return nanoTime() - lastProgressNanos >= Math.min(patienceNanos, operation.timeoutNanos / PATIENCE_DIVISOR);
+        return nanoTime() - lastProgressNanos >= Math.min(patienceNanos, timeoutNanos / PATIENCE_DIVISOR);
     }
 
     /** Reads again after a pause. Pauses grow, and are random, so that waiting calls rarely take over together. */
     private Step<Optional<String>> pause() {
-        long random = store.environment().newWriteId().random();
-        long nanos = Math.min(pauseNanos + Math.floorMod(random, pauseNanos), operation.timeoutNanos / PAUSE_DIVISOR);
+        long random = environment.newWriteId().random();
+        long nanos = Math.min(pauseNanos + Math.floorMod(random, pauseNanos), timeoutNanos / PAUSE_DIVISOR);
         pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
-        return Step.await(store.environment().runtime.delay(Math.min(nanos, operation.leftNanos())), _ -> read());
+        return Step.await(environment.runtime.delay(Math.min(nanos, leftNanos())), _ -> read());
     }
 
     private void endStep() {
@@ -223,7 +270,7 @@ final class ClaimCall {
     }
 
     private long nanoTime() {
-        return store.environment().runtime.nanoTime();
+        return environment.runtime.nanoTime();
     }
 
     /** Replaces the outcome and the write id of the last request, which say nothing about the call as a whole. */
@@ -232,7 +279,7 @@ final class ClaimCall {
         if (failure.outcome() == outcome && failure.writeId().isEmpty()) {
             return failure;
         }
-        String prefix = operation + (mayHaveChanged ? " may still take effect, so repeat it: " : " had no effect: ");
+        String prefix = this + (mayHaveChanged ? " may still take effect, so repeat it: " : " had no effect: ");
         if (failure instanceof QuorumException quorum) {
             return new QuorumException(
                     prefix + quorum.operation(),

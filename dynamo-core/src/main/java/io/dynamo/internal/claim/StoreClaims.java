@@ -1,5 +1,10 @@
 package io.dynamo.internal.claim;
 
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Future;
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.api.AsyncClaims;
 import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
@@ -32,20 +37,35 @@ public final class StoreClaims implements Claims {
 
     private static final int OWNER_BYTES_MAX = 1_024;
 
-    private final StoreHandle<ClaimState> store;
+    private final StoreWriter<?> writer;
     private final Calls calls;
     private final AsyncClaims async = new Async();
 
     /** Creates the claims of a store that keeps siblings. */
-    public StoreClaims(StoreHandle<?> opened, Calls calls) {
-        this.store = new StoreHandle<>(
-                opened.environment(), opened.bytes(), opened.name(), ClaimState.CODEC, Reconciler.siblings());
+    public StoreClaims(StoreWriter<?> writer, Calls calls) {
+        this.writer = writer;
         this.calls = calls;
     }
 
     /** Returns whether a stored value is the state of a claim, in any format. */
     public static boolean isClaim(byte[] value) {
         return ClaimState.isClaim(value);
+    }
+
+    /**
+     * Returns the latest proposal in the siblings of a key, for tools that must not write. Its ballot may be unfinished.
+     *
+     * @return empty unless there are siblings, and this release can read each as a claim
+     */
+    public static Optional<Claim> stored(List<byte[]> siblings) {
+        try {
+            return siblings.stream()
+                    .map(ClaimState.CODEC::decode)
+                    .reduce(ClaimState::merge)
+                    .map(ClaimState::claim);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -73,30 +93,31 @@ public final class StoreClaims implements Claims {
 
     private ClaimCall claiming(String key, String owner, Option... options) {
         checkOwner(owner);
-        Operation<Optional<String>> operation = operation(Verb.CLAIM, key, options);
-        // A ballot would take this refusal for too many siblings, and retry until its timeout.
-        int bytes = ClaimState.HEADER_BYTES + owner.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > store.bytes().valueBytesMax()) {
-            throw new LimitExceededException(operation + " needs " + bytes + " bytes with its owner; limits.value is "
-                    + store.bytes().valueBytesMax() + " bytes");
-        }
-        return new ClaimCall(store, operation, read -> {
-            Claim wanted = new Claim(owner, endMillis(operation.options.expiry(), read));
+        RequestOptions requested = withMajorities(Verb.CLAIM, options);
+        ClaimCall call = new ClaimCall(writer, Verb.CLAIM, key, requested, read -> {
+            Claim wanted = new Claim(owner, endMillis(requested.expiry(), read));
             return current -> current.equals(Claim.FREE)
                             || (current.owner().equals(owner) && current.endMillis() < wanted.endMillis())
                     ? wanted
                     : current;
         });
+        // A ballot would take this refusal for too many siblings, and retry until its timeout.
+        int bytes = ClaimState.HEADER_BYTES + owner.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > call.bytes.valueBytesMax()) {
+            throw new LimitExceededException(call + " needs " + bytes + " bytes with its owner; limits.value is "
+                    + call.bytes.valueBytesMax() + " bytes");
+        }
+        return call;
     }
 
     private ClaimCall reading(String key, Option... options) {
-        return new ClaimCall(store, operation(Verb.OWNER, key, options), _ -> current -> current);
+        return new ClaimCall(writer, Verb.OWNER, key, withMajorities(Verb.OWNER, options), _ -> current -> current);
     }
 
     private ClaimCall releasing(String key, String owner, Option... options) {
         checkOwner(owner);
         Change release = current -> current.owner().equals(owner) ? Claim.FREE : current;
-        return new ClaimCall(store, operation(Verb.RELEASE, key, options), _ -> release);
+        return new ClaimCall(writer, Verb.RELEASE, key, withMajorities(Verb.RELEASE, options), _ -> release);
     }
 
     /** Returns the end of a new claim. It counts from the latest time that it may be, so no claim ends early. */
@@ -111,11 +132,11 @@ public final class StoreClaims implements Claims {
     }
 
     /** Adds the majorities after the caller's options, because the last option of a kind wins. */
-    private Operation<Optional<String>> operation(Verb verb, String key, Option... options) {
+    private static RequestOptions withMajorities(Verb verb, Option... options) {
         Option[] all = Arrays.copyOf(options, options.length + 2);
         all[options.length] = Option.pr(RequestOptions.MAJORITY);
         all[options.length + 1] = Option.pw(RequestOptions.MAJORITY);
-        return store.operation(verb, key, all);
+        return RequestOptions.of(verb, all);
     }
 
     private static void checkOwner(String owner) {
@@ -139,28 +160,30 @@ public final class StoreClaims implements Claims {
         @Override
         public CompletionStage<Boolean> claim(String key, String owner, Option... options) {
             requireArguments(key, owner, options);
-            return start("claim", () -> claiming(key, owner, options), Optional.of(owner)::equals);
+            // The caller gives up by completing the stage, as cancel and orTimeout do.
+            AtomicReference<@Nullable Future<?>> stage = new AtomicReference<>();
+            BooleanSupplier isAbandoned = () -> stage.get() instanceof Future<?> result && result.isDone();
+            CompletionStage<Boolean> result = start(
+                    "claim",
+                    () -> claiming(key, owner, options).start(isAbandoned).thenApply(Optional.of(owner)::equals));
+            stage.set(result.toCompletableFuture());
+            return result;
         }
 
         @Override
         public CompletionStage<Optional<String>> owner(String key, Option... options) {
             requireArguments(key, "", options);
-            return start("owner", () -> reading(key, options), holder -> holder);
+            return start("owner", () -> reading(key, options).start(() -> false));
         }
 
         @Override
         public CompletionStage<Void> release(String key, String owner, Option... options) {
             requireArguments(key, owner, options);
-            return calls.start(
-                    "release",
-                    () -> Failures.attempt(
-                            () -> releasing(key, owner, options).start().thenAccept(_ -> {})));
+            return start("release", () -> releasing(key, owner, options).start(() -> false).thenAccept(_ -> {}));
         }
 
-        private <R> CompletionStage<R> start(
-                String method, Supplier<ClaimCall> call, Function<Optional<String>, R> result) {
-            return calls.start(
-                    method, () -> Failures.attempt(() -> call.get().start().thenApply(result)));
+        private <R> CompletionStage<R> start(String method, Supplier<CompletionStage<R>> call) {
+            return calls.start(method, () -> Failures.attempt(call));
         }
     }
 }

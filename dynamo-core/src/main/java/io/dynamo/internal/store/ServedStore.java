@@ -37,6 +37,11 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
+    public void declareClaims() {
+        bytes.declareClaims();
+    }
+
+    @Override
     public void declareDocuments() {
         bytes.declareDocuments();
     }

@@ -104,6 +104,8 @@ public final class Stores {
             ConfiguredReconciler.check(name, bytes.reconciler(), codec, reconciler);
             if (codec == Document.CODEC || codec == AddWinsCart.CODEC) {
                 bytes.declareDocuments();
+            } else if (codec == StoreClaims.CODEC) {
+                bytes.declareClaims();
             }
             // Each drop of a store raises its generation. After a drop, the cached store is replaced, because the new
             // one may have another codec and reconciler.
@@ -122,7 +124,7 @@ public final class Stores {
 
     /** See {@link Claims#open}. */
     public Claims claims(String name) {
-        return new StoreClaims(TypedStore.of(open(name, StoreClaims.CODEC, Reconciler.siblings())).store, calls(name));
+        return new StoreClaims(TypedStore.of(open(name, StoreClaims.CODEC, Reconciler.siblings())).writer, calls(name));
     }
 
     /** Returns whether values are neither decoded nor merged, as by backups and the command line. */

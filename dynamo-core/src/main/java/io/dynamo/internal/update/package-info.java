@@ -9,6 +9,7 @@
  * Operation                   the deadline, and the outcome of a failure
  *   QueuedOperation           waiting for the key's earlier operations on this node or client
  *     CoalescingPut           skipping a put that the next one would overwrite
+ *     ClaimCall               (in the package claim) running a ballot
  *     SequencedOperation      taking turns with other nodes and clients at the key's sequencer
  *       DeleteByKey           deleting what a read has found
  *       Update                the read, the function, the write and its retries

@@ -1,5 +1,6 @@
 package io.dynamo.internal.watch;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Watch;
@@ -145,6 +146,6 @@ public final class GroupWatch<V, T> extends AbstractWatch<V> {
 
     @Override
     public String toString() {
-        return "watchGroup " + store.name() + "/" + prefix;
+        return "watchGroup " + store.name() + "/" + DynamoException.escape(prefix);
     }
 }

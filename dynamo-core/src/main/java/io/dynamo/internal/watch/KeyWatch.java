@@ -1,5 +1,6 @@
 package io.dynamo.internal.watch;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Watch;
@@ -102,6 +103,6 @@ public final class KeyWatch<V, T> extends AbstractWatch<V> {
 
     @Override
     public String toString() {
-        return "watch " + store.name() + "/" + key;
+        return "watch " + store.name() + "/" + DynamoException.escape(key);
     }
 }

@@ -78,7 +78,7 @@ final class FakeLane {
                 services,
                 new OperationLimit(100, "limits.in-flight", () -> {}),
                 data.handoffs(),
-                new PutThrottle(node.engine(), Duration.ZERO, 0),
+                new PutThrottle(node.engine(), Duration.ZERO, Duration.ZERO, 0),
                 runtime.random("coordinator"));
     }
 }

@@ -1,5 +1,6 @@
 package io.dynamo.core.replica;
 
+import io.dynamo.core.datadir.MetaKey;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -180,6 +181,19 @@ class FrozenEncodingsTest {
         assertThat(AddWinsCart.CODEC.decode(frozen("cart")).items()).isEqualTo(Map.of("book", 2, "pen", 5));
     }
 
+    @Test
+    void writeId_withItsKey_isRead() throws IOException {
+        String[] line = Files.readString(Path.of("src/test/resources/frozen", RELEASE, "write-id.txt"))
+                .strip()
+                .split(" =?");
+
+        WriteIdEntry entry = WriteIdEntry.decode(HexFormat.of().parseHex(line[2]));
+
+        assertThat(WriteIdEntry.key(5, new WriteId(MILLIS, 42), "carts")).asHexString().isEqualToIgnoringCase(line[1]);
+        assertThat(entry.dot()).isEqualTo(new Dot(new Actor(1, 2, 3), 5));
+        assertThat(entry.keyHash()).containsExactly('k');
+    }
+
     /** This build reads these encodings because it still writes them. If one changes, decode its frozen file above. */
     @ParameterizedTest
     @ValueSource(
@@ -193,8 +207,7 @@ class FrozenEncodingsTest {
                 "purge.txt",
                 "record-keys.txt",
                 "retry-dot.txt",
-                "vote.hex",
-                "write-id.txt"
+                "vote.hex"
             })
     void otherStoredEncoding_isStillWritten(String name) throws IOException {
         // The identity contains the number of the directory format. The frozen directories show that it is read.
@@ -206,7 +219,9 @@ class FrozenEncodingsTest {
                 frozen.addAll(Files.readAllLines(release.resolve(name)));
             }
         }
-        frozen.removeIf(line -> line.startsWith(identity));
+        // The keys of purged tombstones are dropped with the upgrade, as IdentityTest shows.
+        String purged = "META " + HexFormat.of().formatHex(MetaKey.PURGED_KEYS.bytes());
+        frozen.removeIf(line -> line.startsWith(identity) || line.startsWith(purged));
 
         assertThat(Files.readAllLines(Path.of("src/test/resources/golden", name)))
                 .as("%s has changed, so its old form needs a reader and a test; see docs/internals/formats.md", name)

@@ -49,7 +49,7 @@ class HintCodecTest {
 
         Golden.check(
                 "write-id",
-                new WriteBatch().put(KeySpace.WRITE_IDS, key, new WriteIdEntry(DOT, new byte[] {'k'}).encode()));
+                new WriteBatch().put(KeySpace.WRITE_IDS, key, WriteIdEntry.of(DOT, KEY).encode()));
     }
 
     @Test

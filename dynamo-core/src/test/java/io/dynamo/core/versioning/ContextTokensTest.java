@@ -186,7 +186,7 @@ class ContextTokensTest {
 
     @Test
     void longKey_isTruncatedInMessages() {
-        byte[] key = new byte[60_000];
+        byte[] key = "k".repeat(60_000).getBytes(StandardCharsets.UTF_8);
         assertThatThrownBy(() -> TOKENS.verify(Context.ofBytes(new byte[20]), "carts", key))
                 .hasMessageContaining("(60000 bytes)")
                 .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(300));

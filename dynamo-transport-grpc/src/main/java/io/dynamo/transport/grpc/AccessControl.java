@@ -199,8 +199,8 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         if (missing != null && !isMember(names)) {
             throw denial(names, missing);
         }
-        if (request instanceof OpenRequest open && open.getForDocuments() && !mayWrite && !isMember(names)) {
-            return check(names, method, open.toBuilder().clearForDocuments().build());
+        if (request instanceof OpenRequest open && (open.getForDocuments() || open.getForClaims()) && !mayWrite && !isMember(names)) {
+            return check(names, method, open.toBuilder().clearForDocuments().clearForClaims().build());
         }
         // The mode says how a store handles concurrent writes. The first request that names one fixes it forever, so
         // the mode is removed if the store has none yet (UNDECIDED) and the caller is a client that may not write.

@@ -62,6 +62,8 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                     ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
                     if (request.getForDocuments()) {
                         store.declareDocuments();
+                    } else if (request.getForClaims()) {
+                        store.declareClaims();
                     }
                     return CompletableFuture.completedFuture(OpenResponse.newBuilder()
                             .setGeneration(store.generation())

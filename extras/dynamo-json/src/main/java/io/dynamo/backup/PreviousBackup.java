@@ -1,5 +1,6 @@
 package io.dynamo.backup;
 
+import io.dynamo.api.DynamoException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -26,9 +27,9 @@ final class PreviousBackup {
         }
         String covered = BackupReader.prefixOf(file);
         if (!covered.startsWith(prefix)) {
-            throw new IllegalArgumentException(file + " is a backup of "
+            throw new IllegalArgumentException(DynamoException.escape(file + " is a backup of "
                     + (covered.isEmpty() ? "all keys" : "the prefix " + covered) + ", which one of the prefix " + prefix
-                    + " must not replace: choose another file");
+                    + " must not replace: choose another file"));
         }
     }
 

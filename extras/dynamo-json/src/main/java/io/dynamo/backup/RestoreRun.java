@@ -22,7 +22,7 @@ import io.dynamo.internal.bulk.Bulk.Task;
 import io.dynamo.internal.bulk.PatientLoad;
 import io.dynamo.internal.bulk.Reachability;
 import io.dynamo.internal.operation.Failures;
-import io.dynamo.internal.store.DocumentStores;
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.internal.update.BatchWriter;
@@ -207,11 +207,7 @@ final class RestoreRun {
     }
 
     private BackupReader readFromStart() throws IOException {
-        content.position(0);
-        InputStream pass = new FilterInputStream(Channels.newInputStream(content)) {
-            @Override
-            public void close() {} // the next pass needs the file
-        };
+        InputStream pass = BackupReader.fromStart(content);
         passChecksum.reset();
         int bytesMax = Math.max(limits.keyBytes(), limits.valueBytes());
         return new BackupReader(file, new CheckedInputStream(pass, passChecksum), skipsVerification, bytesMax);
@@ -263,12 +259,12 @@ final class RestoreRun {
                 throw new IllegalArgumentException("store = " + store + "; the backup has: " + reader.stores.keySet());
             }
             if (key != null && total == 0) {
-                throw new IllegalArgumentException("key = " + key + "; the backup has no such key in store " + store);
+                throw new IllegalArgumentException("key = " + DynamoException.escape(key) + "; the backup has no such key in store " + store);
             }
             reader.stores.keySet().removeIf(name -> store != null && !store.equals(name));
-            refusePlainValuesAmongRecords(plainValues);
+            refuseUnreadableValues(plainValues);
             open(reader.stores, withSiblings);
-            reader.documentStores.removeAll(plainValues.storesWithPlainValues());
+            reader.documentStores.removeIf(name -> plainValues.hasOtherThan(StoreContent.DOCUMENTS, name));
             declareDocuments(reader.documentStores);
             return reader.completeBefore();
         }
@@ -283,32 +279,34 @@ final class RestoreRun {
         });
     }
 
-    private void refusePlainValuesAmongRecords(PlainValueCheck values) throws IOException {
-        for (String name : values.storesWithPlainValues()) {
+    private void refuseUnreadableValues(PlainValueCheck values) throws IOException {
+        for (String name : values.stores()) {
             String target = targetName(name);
-            boolean isDeclared = MembershipMapper.isDocumentStore(status, target);
-            // A store that had both kinds of value gets them back from its own, unedited backup.
+            StoreContent declared = StoreContent.declaredIn(status, target);
+            // A store that had several kinds of value gets them back from its own, unedited backup.
             boolean isOwnBackup = !skipsVerification && target.equals(name);
-            boolean isSuspect = !isOwnBackup || (isDeclared && key == null && !values.hasDocuments(name));
-            if (isSuspect && holdsDocuments(target, isDeclared)) {
-                throw values.refusal(name, target);
+            boolean isSuspect =
+                    !isOwnBackup || (key == null && values.hasOtherThan(declared, name) && !values.has(declared, name));
+            StoreContent content = isSuspect ? contentOf(target, declared) : StoreContent.PLAIN;
+            if (values.hasOtherThan(content, name)) {
+                throw values.refusal(content, name, target);
             }
         }
     }
 
-    private boolean holdsDocuments(String name, boolean isDeclared) throws IOException {
+    private StoreContent contentOf(String name, StoreContent declared) throws IOException {
         if (dynamo.admin().stores().stream()
                 .noneMatch(view -> view.name().equals(name) && view.mode() == StoreMode.SIBLINGS)) {
-            return false;
+            return StoreContent.PLAIN;
         }
         while (true) {
             try {
-                boolean result = DocumentStores.holdsDocuments(
-                        SavedKey.open(dynamo, name, StoreMode.SIBLINGS), () -> isDeclared);
+                StoreContent result = StoreContent.of(
+                        SavedKey.open(dynamo, name, StoreMode.SIBLINGS), () -> declared);
                 pace.recordSuccess();
                 return result;
             } catch (LimitExceededException e) { // the first entries are too large for this client
-                return isDeclared;
+                return declared;
             } catch (DynamoException e) {
                 reportWaiting();
                 if (!pace.isTransient(e) || !pace.awaitRetry()) {

@@ -10,7 +10,7 @@ import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.claim.StoreClaims;
-import io.dynamo.internal.store.DocumentStores;
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.json.Json;
 import io.dynamo.proto.ClusterStatus;
@@ -95,11 +95,12 @@ abstract class DataCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns whether a store is for Java records, judging by the value of the key if it has one. */
-    final boolean holdsRecords(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
-        return read.siblings().isEmpty()
-                ? DocumentStores.holdsDocuments(store, () -> MembershipMapper.isDocumentStore(status(client), name))
-                : isRecord(read);
+    /** Returns what a store is for, judging by the value of the key if it has one. */
+    final StoreContent content(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
+        if (read.siblings().isEmpty()) {
+            return StoreContent.of(store, () -> StoreContent.declaredIn(status(client), name));
+        }
+        return isRecord(read) ? StoreContent.DOCUMENTS : StoreContent.PLAIN;
     }
 
     /** Refuses to change a claim, because calls of {@code Claims} fail on any other value. */
@@ -111,25 +112,40 @@ abstract class DataCommand implements Callable<Integer> {
     }
 
     static boolean isRecord(ReadResult<byte[]> read) {
-        return read.siblings().stream().allMatch(DocumentStores::isDocument);
+        return read.siblings().stream().allMatch(StoreContent::isDocument);
     }
 
-    /** Returns the merged siblings as JSON; empty unless each is a {@link Document}, the CRDT of a Java record. */
     static Optional<String> recordAsJson(ReadResult<byte[]> read) {
+        return document(read).map(Json::of).map(Escapes::json);
+    }
+
+    /** Returns the merged siblings; empty unless each is a {@link Document}, the CRDT of a Java record. */
+    static Optional<Document> document(ReadResult<byte[]> read) {
         try {
-            return read.siblings().stream()
-                    .map(Document.CODEC::decode)
-                    .reduce(Document.RECONCILER::merge)
-                    .map(Json::of)
-                    .map(Escapes::json);
+            return read.siblings().stream().map(Document.CODEC::decode).reduce(Document.RECONCILER::merge);
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    /** Returns a record as one line of JSON, or else a line for each sibling. */
+    /** Returns the owner and the expiry of a claim as JSON; empty unless each sibling is a claim. */
+    static Optional<String> claimAsJson(ReadResult<byte[]> read) {
+        return StoreClaims.stored(read.siblings()).map(claim -> {
+            if (!claim.isHeldAt(System.currentTimeMillis())) {
+                return "{\"free\":true}";
+            }
+            return "{\"owner\":" + JsonLines.quote(claim.owner()) + ",\"expiry\":" + JsonLines.time(claim.end()) + "}";
+        });
+    }
+
+    /** Returns a record or a claim as one line of JSON; empty for plain values. */
+    static Optional<String> asJson(ReadResult<byte[]> read) {
+        return recordAsJson(read).or(() -> claimAsJson(read));
+    }
+
+    /** Returns a record or a claim as one line of JSON, or else a line for each sibling. */
     static List<String> displayLines(ReadResult<byte[]> read) {
-        return recordAsJson(read)
+        return asJson(read)
                 .map(List::of)
                 .orElseGet(() -> read.siblings().stream().map(Escapes::value).toList());
     }

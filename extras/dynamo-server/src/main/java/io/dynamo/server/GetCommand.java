@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** Writes one value to standard output. */
 @Command(
         name = "get",
-        description = "Shows a value: a record as JSON, other bytes as they are.",
+        description = "Shows a value: a record or claim as JSON, other bytes as they are.",
         footer = {
             "%nExamples:",
             "  dynamo get players alice",
@@ -29,7 +29,7 @@ final class GetCommand extends DataCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Option(names = "--raw", description = "Prints the stored bytes, even on a terminal or for a record.")
+    @Option(names = "--raw", description = "Prints the stored bytes, even on a terminal or for a record or claim.")
     private boolean isRaw;
 
     @Option(
@@ -58,7 +58,7 @@ final class GetCommand extends DataCommand {
             dynamo.output.write((JsonLines.of(key, read) + "\n").getBytes(StandardCharsets.UTF_8));
             return;
         }
-        Optional<String> recordJson = isRaw || sibling != null ? Optional.empty() : recordAsJson(read);
+        Optional<String> recordJson = isRaw || sibling != null ? Optional.empty() : asJson(read);
         if (showsExpiry) {
             dynamo.out().println(read.expiresAt().map(Instant::toString).orElse("never"));
         } else if (recordJson.isPresent()) {

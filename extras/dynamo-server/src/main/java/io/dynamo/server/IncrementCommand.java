@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
@@ -29,7 +30,7 @@ final class IncrementCommand extends DataCommand {
     void run(DynamoClient client, Store<byte[]> store) {
         // Check first, because opening a store for counters declares that it holds them.
         ReadResult<byte[]> read = store.get(key, RequestOptions.needingPrimary());
-        if (!holdsRecords(client, store, read)) {
+        if (content(client, store, read) != StoreContent.DOCUMENTS) {
             throw new IllegalArgumentException("store " + name + " holds plain values, not counters");
         }
         long total;

@@ -1,5 +1,7 @@
 package io.dynamo.server;
 
+import java.util.Optional;
+import java.time.Instant;
 import io.dynamo.api.ReadResult;
 import io.dynamo.json.internal.mapping.JsonNumbers;
 import java.nio.charset.StandardCharsets;
@@ -16,9 +18,13 @@ final class JsonLines {
     static String of(String key, ReadResult<byte[]> read) {
         String values = DataCommand.recordAsJson(read)
                 .map(json -> "{\"record\":" + JsonNumbers.quoteInexact(json) + "}")
+                .or(() -> DataCommand.claimAsJson(read).map(json -> "{\"claim\":" + json + "}"))
                 .orElseGet(() -> read.siblings().stream().map(JsonLines::plain).collect(Collectors.joining(",")));
-        String expiry = read.expiresAt().map(time -> quote(time.toString())).orElse("null");
-        return "{\"key\":" + quote(key) + ",\"values\":[" + values + "],\"expiry\":" + expiry + "}";
+        return "{\"key\":" + quote(key) + ",\"values\":[" + values + "],\"expiry\":" + time(read.expiresAt()) + "}";
+    }
+
+    static String time(Optional<Instant> time) {
+        return time.map(instant -> quote(instant.toString())).orElse("null");
     }
 
     private static String plain(byte[] bytes) {
@@ -28,7 +34,7 @@ final class JsonLines {
                 : "{\"base64\":\"" + Base64.getEncoder().encodeToString(bytes) + "\"}";
     }
 
-    private static String quote(String text) {
+    static String quote(String text) {
         return '"'
                 + Escapes.json(text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n"))
                 + '"';

@@ -1,5 +1,6 @@
 package io.dynamo.server;
 
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes one value. It refuses a store that holds Java records, whose readers could not decode plain bytes. */
+/** Writes one value. It refuses a store that holds Java records or claims, whose readers could not decode plain bytes. */
 @Command(
         name = "put",
         description = "Replaces a value and its siblings, and keeps its expiry. Creates the store if necessary.",
@@ -79,22 +80,25 @@ final class PutCommand extends DataCommand {
                 store.get(key, expiry == null ? RequestOptions.needingPrimary() : RequestOptions.ignoringValue());
         if (!isRaw) {
             refuseClaim(key, read);
-        }
-        if (!isRaw && refusesPlainValue(client, store, read)) {
-            throw new IllegalArgumentException(
-                    "store " + name + " holds records, and their readers would fail on this value:"
-                            + " change them with patch or increment. --raw writes it anyway");
+            refuseOtherContent(client, store, read);
         }
         store.put(key, bytes, read.context(), expiry == null ? RequestOptions.keepingExpiry() : expiry);
     }
 
-    private boolean refusesPlainValue(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
+    private void refuseOtherContent(DynamoClient client, Store<byte[]> store, ReadResult<byte[]> read) {
+        StoreContent content;
         try {
-            return holdsRecords(client, store, read);
+            content = content(client, store, read);
         } catch (QuorumException e) {
             dynamo.err()
                     .println("cannot check whether store " + name + " holds records; --raw writes without the check");
             throw e;
+        }
+        if (content != StoreContent.PLAIN) {
+            boolean isClaims = content == StoreContent.CLAIMS;
+            throw new IllegalArgumentException("store " + name + " holds " + (isClaims ? "claims" : "records")
+                    + ", and their readers would fail on this value: change them "
+                    + (isClaims ? "through Claims in Java" : "with patch or increment") + ". --raw writes it anyway");
         }
     }
 

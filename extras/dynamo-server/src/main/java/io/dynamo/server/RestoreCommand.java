@@ -1,5 +1,10 @@
 package io.dynamo.server;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.nio.file.StandardOpenOption.READ;
+import java.nio.channels.FileChannel;
+import java.nio.channels.Channels;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
@@ -84,20 +89,19 @@ final class RestoreCommand implements Callable<Integer> {
         boolean isStandardInput = file.toString().equals("-");
         // A directory or a missing file is passed on too, so that the restore reports the error.
         if (!isStandardInput && (Files.isRegularFile(file) || Files.isDirectory(file) || !Files.exists(file))) {
-            return restore(file);
+            return restore(Restore.from(file));
         }
         // The input is a pipe. Copy it to a file, because a restore reads it twice: to verify it and to apply it.
-        Path copy = Files.createTempFile("dynamo-input", "");
-        copy.toFile().deleteOnExit();
-        try (InputStream in = isStandardInput ? dynamo.input : Files.newInputStream(file);
-                OutputStream out = Files.newOutputStream(copy)) {
-            in.transferTo(out);
+        // On Unix, such a file has no name once it is open, so not even a kill leaves it behind.
+        try (FileChannel copy = FileChannel.open(Files.createTempFile("dynamo-input", ""), READ, WRITE, DELETE_ON_CLOSE)) {
+            try (InputStream in = isStandardInput ? dynamo.input : Files.newInputStream(file)) {
+                in.transferTo(Channels.newOutputStream(copy));
+            }
+            return restore(Restore.from(copy, isStandardInput ? Path.of("standard input") : file));
         }
-        return restore(copy);
     }
 
-    private int restore(Path from) throws IOException {
-        Restore restore = Restore.from(from);
+    private int restore(Restore restore) throws IOException {
         Optional.ofNullable(store).ifPresent(restore::store);
         Optional.ofNullable(key).ifPresent(restore::key);
         Optional.ofNullable(prefix).ifPresent(restore::prefix);
@@ -126,9 +130,9 @@ final class RestoreCommand implements Callable<Integer> {
         }
         err.println((isDryRun ? "A dry run: nothing was changed. " : "")
                 + BackupCommand.describeCompleteness(summary.completeBefore()));
-        Backup.prefixOf(from).map(BackupCommand::describePrefix).ifPresent(err::println);
+        restore.savedPrefix().map(BackupCommand::describePrefix).ifPresent(err::println);
         if (!clusterStores.isEmpty()) {
-            reportStoresNotIn(from, clusterStores);
+            reportStoresNotIn(restore.savedStores(), clusterStores);
         }
         if (summary.keys().containsKey(Restore.Effect.KEPT)) {
             err.println("Keys whose value differs from the backup were kept; --overwrite replaces them.");
@@ -144,8 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private void reportStoresNotIn(Path backup, List<String> clusterStores) throws IOException {
-        Set<String> saved = Backup.storesOf(backup);
+    private void reportStoresNotIn(Set<String> saved, List<String> clusterStores) {
         List<String> others =
                 clusterStores.stream().filter(name -> !saved.contains(name)).toList();
         if (!others.isEmpty()) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         name = "scan",
         description = {
             "Lists keys and values, with a tab between them.",
-            "Prints records as JSON, one line per sibling, and non-text bytes as \\xNN."
+            "Prints records and claims as JSON, one line per sibling, and non-text bytes as \\xNN."
         },
         footer = {
             "%nExamples:",

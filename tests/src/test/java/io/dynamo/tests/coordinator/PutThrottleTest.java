@@ -55,6 +55,35 @@ class PutThrottleTest {
     }
 
     @Test
+    void writeIds_neverFillTheMemory() {
+        start(1, CONFIG);
+        AsyncStore<String> orders = nodes.getFirst()
+                .store("orders", Codec.utf8(), Reconciler.siblings())
+                .async();
+
+        for (int round = 0; round < 50; round++) {
+            hosts.await(stores.getFirst().putAll(IntStream.range(0, 100).mapToObj(i -> Map.entry("key" + i, "v"))));
+            hosts.await(orders.put("order" + round, "tea"));
+        }
+
+        assertThat(nodes.getFirst().health().ready()).isTrue();
+    }
+
+    @Test
+    @Tag("nightly")
+    void writeIds_beyondTheirLimit_slowTheWriterDown() {
+        start(1, CONFIG);
+        Duration start = hosts.now();
+
+        // The throttle begins at half of 16 MiB, which is 65,536 ids.
+        for (int round = 0; round < 1_000; round++) {
+            hosts.await(stores.getFirst().putAll(IntStream.range(0, 100).mapToObj(i -> Map.entry("key" + i, "v"))));
+        }
+
+        assertThat(hosts.now().minus(start)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(20));
+    }
+
+    @Test
     void queue_whileThereIsRoom_isNotSlowedDown() {
         start(1, CONFIG);
         Duration start = hosts.now();

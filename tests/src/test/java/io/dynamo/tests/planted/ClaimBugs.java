@@ -25,15 +25,18 @@ final class ClaimBugs {
             named("a claim is not synced in a buffered store")
                     .in("RequestOptionResolver", "Math.max(1, durable)", "Math.max(0, durable)")
                     .failsTest("ClaimsUnderFaultsSimTest", "powerFailure_erasesNoClaim_whateverTheDurability"),
-            named("a crashed replica counts for a claim at once")
-                    .in("CrashCheck", "return !hasPassed();", "return false;")
+            named("a replica on an accepted snapshot counts for a claim at once")
+                    .in("SnapshotCheck", "return state != State.PASSED;", "return false;")
                     .failsTest(
                             "ClaimsUnderFaultsSimTest",
-                            "replicaOnASnapshotThatNobodyRecognizes_isNoPartOfAMajority_untilItIsCompared"),
-            named("a crashed replica waits for a claim before it is checked")
-                    .in("NodeCore", "services.crashCheck().start();", "")
+                            "replicaThatAcceptsASnapshot_isNoPartOfAMajority_untilItIsCompared"),
+            named("a claim that its caller has given up goes on")
+                    .in("ClaimCall", "isAbandoned.getAsBoolean() ? current : ", "")
+                    .failsTest("ClaimsSimTest", "claimThatItsCallerHasGivenUp_staysReleased"),
+            named("a call of claims uses a read from before it began")
+                    .in("ClaimCall", "shared.startNanos - arrivedNanos > 0", "true")
                     .failsTest(
-                            "ClaimsUnderFaultsSimTest", "rollingCrash_failsNoCall_evenAtANodeThatNoMajorityHasNeeded"),
+                            "ClaimsSimTest", "waitingCall_sharesNoReadFromBeforeAnEarlierChange_orFromBeforeItBegan"),
             named("a claim expires without a margin for wrong clocks")
                     .in("NodeByteStore", "earliestMillis() - skewMillis()", "earliestMillis()")
                     .in("NodeByteStore", "latestMillis() + skewMillis()", "latestMillis()")

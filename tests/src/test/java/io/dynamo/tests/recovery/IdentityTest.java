@@ -1,5 +1,11 @@
 package io.dynamo.tests.recovery;
 
+import io.dynamo.spi.StorageEngine;
+import io.dynamo.api.admin.MembershipChange;
+import io.dynamo.api.WriteId;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -144,10 +150,107 @@ class IdentityTest {
         }
     }
 
+    @Test
+    void olderDirectory_staysAsItIs_untilTheNodeHasJoinedItsCluster() {
+        try (TestCluster cluster = TestCluster.of(3)) {
+            cluster.text("a").put("k", "kept", Option.w(3), Option.expiresAfter(Duration.ofSeconds(20)));
+            List.of("a", "b", "c").forEach(cluster::stop);
+            String current = identity(cluster);
+            changeIdentity(cluster, "format=\\d+", "format=3");
+            String old = identity(cluster);
+            List<String> records = contents(cluster, KeySpace.RECORDS);
+
+            cluster.start("a");
+            assertThat(cluster.text("a").get("k", Option.r(1)).value()).contains("kept");
+            assertThatThrownBy(() -> cluster.text("a").put("new", "v", Context.none(), Option.w(1)))
+                    .isInstanceOfSatisfying(
+                            DynamoException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED))
+                    .hasMessageContaining("format of an earlier release");
+            cluster.time.run(Duration.ofMinutes(2));
+
+            assertThat(cluster.node("a").health().live()).isTrue();
+            assertThat(identity(cluster)).isEqualTo(old);
+            assertThat(contents(cluster, KeySpace.RECORDS)).isEqualTo(records);
+
+            cluster.start("b");
+            cluster.time.run(Duration.ofSeconds(3));
+
+            assertThat(identity(cluster)).isEqualTo(current);
+            cluster.text("a").put("new", "v", Option.w(2));
+        }
+    }
+
+    @Test
+    void olderDirectory_isRaised_onceTheOtherMembersAreRemoved() {
+        try (TestCluster cluster = TestCluster.of(2)) {
+            cluster.text("a").put("k", "kept");
+            List.of("a", "b").forEach(cluster::stop);
+            String current = identity(cluster);
+            changeIdentity(cluster, "format=\\d+", "format=3");
+            cluster.start("a");
+            cluster.time.run(Duration.ofSeconds(15));
+
+            var _ = cluster.node("a").admin().change(MembershipChange.remove("b").forced());
+            cluster.time.run(Duration.ofSeconds(30));
+
+            assertThat(identity(cluster)).isEqualTo(current);
+            cluster.text("a").put("new", "v");
+            assertThat(cluster.text("a").get("k").value()).contains("kept");
+        }
+    }
+
+    @Test
+    void keysThatFormat4HasKept_areDroppedWithTheRaise_andItsWriteIdsStillCount() {
+        try (TestCluster cluster = TestCluster.of(1)) {
+            WriteId id = new WriteId(cluster.core("a").services().clock().millis(), 42);
+            cluster.text("a").put("ann@example.com", "first", Option.writeId(id));
+            cluster.text("a").put("ann@example.com", "second");
+            cluster.stop("a");
+            TestEngine engine = cluster.engine("a");
+            byte[] key = firstEntry(engine, KeySpace.RECORDS).getKey();
+            Map.Entry<byte[], byte[]> entry = firstEntry(engine, KeySpace.WRITE_IDS);
+            byte[] withKey = ByteBuffer.allocate(32 + key.length)
+                    .put(entry.getValue(), 0, 32)
+                    .put(key)
+                    .array();
+            engine.write(
+                    new WriteBatch()
+                            .put(KeySpace.WRITE_IDS, entry.getKey(), withKey)
+                            .put(KeySpace.META, "purged/7".getBytes(StandardCharsets.UTF_8), key),
+                    Durability.SYNC,
+                    _ -> {});
+            changeIdentity(cluster, "format=\\d+", "format=4");
+
+            cluster.start("a");
+
+            assertThat(contents(cluster, KeySpace.META)).noneMatch(text -> text.contains("ann@"));
+            assertThat(contents(cluster, KeySpace.WRITE_IDS)).isNotEmpty().noneMatch(text -> text.contains("ann@"));
+            cluster.text("a").put("ann@example.com", "first", Option.retryOf(id));
+            assertThat(cluster.text("a").get("ann@example.com").value()).contains("second");
+        }
+    }
+
+    private static Map.Entry<byte[], byte[]> firstEntry(TestEngine engine, KeySpace space) {
+        try (StorageEngine.Scan scan = engine.scan(space, new byte[0], /* to= */ null)) {
+            return scan.next();
+        }
+    }
+
+    private static List<String> contents(TestCluster cluster, KeySpace space) {
+        List<String> values = new ArrayList<>();
+        try (StorageEngine.Scan scan = cluster.engine("a").scan(space, new byte[0], /* to= */ null)) {
+            scan.forEachRemaining(entry -> values.add(new String(entry.getValue(), StandardCharsets.ISO_8859_1)));
+        }
+        return values;
+    }
+
+    private static String identity(TestCluster cluster) {
+        return new String(cluster.engine("a").get(KeySpace.META, MetaKey.IDENTITY.bytes()), StandardCharsets.UTF_8);
+    }
+
     private static void changeIdentity(TestCluster cluster, String regex, String to) {
         byte[] key = MetaKey.IDENTITY.bytes();
-        String identity = new String(cluster.engine("a").get(KeySpace.META, key), StandardCharsets.UTF_8);
-        byte[] other = identity.replaceAll(regex, to).getBytes(StandardCharsets.UTF_8);
+        byte[] other = identity(cluster).replaceAll(regex, to).getBytes(StandardCharsets.UTF_8);
         cluster.engine("a").write(new WriteBatch().put(KeySpace.META, key, other), Durability.SYNC, e -> {});
     }
 

@@ -223,7 +223,7 @@ final class ClaimRuns {
         }
     }
 
-    /** Puts a node on a snapshot that lacks only its last few writes, so that the members may not recognize it. */
+    /** Puts a node on a snapshot that lacks only its last few writes, as recovering.md says. The members may not recognize it. */
     private void restoreSnapshot() {
         if (isInMemory || !mayLoseData() || !cluster.members().areSettled()) {
             return;
@@ -240,6 +240,7 @@ final class ClaimRuns {
             lost = id;
             note(id + " restarts on a snapshot");
             cluster.restoreDisk(id);
+            cluster.acceptSnapshot(id, true);
             cluster.restart(id);
         }
     }
@@ -257,6 +258,7 @@ final class ClaimRuns {
 
     private boolean mayLoseData() {
         if (!lost.isEmpty() && (!cluster.ids().contains(lost) || (!isRemoving && hasRecovered(lost)))) {
+            cluster.ids().forEach(id -> cluster.acceptSnapshot(id, false));
             lost = "";
             isRemoving = false;
         }

@@ -1,5 +1,6 @@
 package io.dynamo.tests.sim;
 
+import java.util.concurrent.CancellationException;
 import static io.dynamo.tests.sim.ClaimHistory.NEVER;
 
 import io.dynamo.api.AsyncClaims;
@@ -122,7 +123,7 @@ final class ClaimWorkload {
                 new Call(method, named, lifetime, start, cluster.now().toNanos(), result);
         CompletionStage<Call> answered = switch (method) {
             case CLAIM ->
-                claims.claim(key, owner, options)
+                cancelSometimes(claims.claim(key, owner, options), given)
                         .thenApply(isWon -> ended.apply(owner, isWon ? Result.DONE : Result.TAKEN));
             case OWNER -> claims.owner(key, options).thenApply(found -> ended.apply(found.orElse(""), Result.DONE));
             case RELEASE -> claims.release(key, owner, options).thenApply(_ -> ended.apply(owner, Result.DONE));
@@ -142,7 +143,20 @@ final class ClaimWorkload {
         });
     }
 
+    /** Gives up some of the claims that have options, at any of their steps. The final claims have none. */
+    private CompletionStage<Boolean> cancelSometimes(CompletionStage<Boolean> claim, List<Option> options) {
+        if (!options.isEmpty() && random.happens(0.2)) {
+            cluster.after(
+                    Duration.ofNanos(random.between(1, 15_000_000)),
+                    () -> claim.toCompletableFuture().cancel(false));
+        }
+        return claim;
+    }
+
     private Result resultOf(Throwable thrown) {
+        if (Failures.unwrap(thrown) instanceof CancellationException) {
+            return Result.UNKNOWN;
+        }
         if (Failures.unwrap(thrown) instanceof DynamoException failure && !(failure instanceof ValueException)) {
             return failure.outcome() == Outcome.NOT_APPLIED ? Result.NOT_APPLIED : Result.UNKNOWN;
         }

@@ -1,5 +1,8 @@
 package io.dynamo.tests.store;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletableFuture;
+import io.dynamo.api.AsyncClaims;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -124,6 +127,63 @@ class ClaimsSimTest {
             assertThat(at("a").owner(key)).isEmpty();
         }
         assertThat(outcomes).contains(Outcome.NOT_APPLIED, Outcome.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void claimThatItsCallerHasGivenUp_staysReleased(boolean isDerived) {
+        start(3, CONFIG);
+        for (int micros = 0; micros < 12_000; micros += 400) {
+            String key = "key-" + micros;
+            CompletableFuture<Boolean> claim = at("a").async().claim(key, "one").toCompletableFuture();
+            cluster.run(Duration.ofNanos(1_000L * micros));
+
+            (isDerived ? claim.thenApply(isWon -> isWon) : claim).completeExceptionally(new TimeoutException());
+            at(isDerived ? "a" : "b").release(key, "one");
+            cluster.run(Duration.ofSeconds(1));
+
+            assertThat(at("c").owner(key)).as(key).isEmpty();
+        }
+    }
+
+    @Test
+    void claimantsOfOneNode_takeTurns_andShareTheirReads() {
+        start(3, CONFIG);
+        Duration start = cluster.now();
+        at("a").claim("alone", "one");
+        Duration alone = cluster.now().minus(start);
+
+        List<CompletableFuture<Boolean>> calls = IntStream.range(0, 500)
+                .mapToObj(i -> at("a").async().claim("ann", "owner-" + i).toCompletableFuture())
+                .toList();
+        cluster.run(alone.multipliedBy(4));
+
+        assertThat(calls.getFirst()).isCompletedWithValue(true);
+        assertThat(calls.subList(1, 500)).allSatisfy(call -> assertThat(call).isCompletedWithValue(false));
+    }
+
+    @Test
+    void waitingCall_sharesNoReadFromBeforeAnEarlierChange_orFromBeforeItBegan() {
+        start(3, CONFIG);
+        AsyncClaims claims = at("a").async();
+        var _ = claims.owner("ann");
+        cluster.run(Duration.ofNanos(1_000));
+        var before = claims.owner("ann");
+        var _ = claims.claim("ann", "one");
+        var after = claims.owner("ann");
+        var _ = claims.release("ann", "one");
+
+        assertThat(cluster.await(claims.owner("ann"), LIMIT)).isEmpty();
+        assertThat(cluster.await(before, LIMIT)).isEmpty();
+        assertThat(cluster.await(after, LIMIT)).contains("one");
+
+        // The answers of the first read are on their way while another node changes the key.
+        cluster.clog("b", "a", Duration.ofMillis(100));
+        cluster.clog("c", "a", Duration.ofMillis(100));
+        var _ = claims.owner("ann");
+        cluster.run(Duration.ofMillis(10));
+        assertThat(at("b").claim("ann", "two")).isTrue();
+        assertThat(cluster.await(claims.owner("ann"), LIMIT)).contains("two");
     }
 
     @Test

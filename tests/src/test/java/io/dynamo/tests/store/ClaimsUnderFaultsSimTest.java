@@ -68,30 +68,25 @@ class ClaimsUnderFaultsSimTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void replicaOnASnapshot_isNoPartOfAMajority_whileOnlyAnUnreachableOneCanTell(String coordinator) {
+    void replicaOnASnapshotThatAnotherRecognizes_copiesTheClaimsBeforeItCounts(String coordinator) {
         claimWithoutA(CONFIG);
         cluster.run(Duration.ofSeconds(2));
         cluster.restoreDisk("b");
+        cluster.restart("b");
+        cluster.run(Duration.ofMillis(500));
         cluster.reconnectAll();
         cluster.isolate("c");
-        cluster.restart("b");
-        cluster.run(Duration.ofSeconds(15));
+        cluster.run(Duration.ofSeconds(5));
 
-        assertThatExceptionOfType(QuorumException.class)
-                .isThrownBy(() -> at(coordinator).claim("key-0", "two"))
-                .withMessageContaining("has not reached node c since it started");
-        cluster.open(coordinator)
-                .store("notes", Codec.utf8(), Reconciler.siblings())
-                .put("others", "still work");
-        cluster.reconnectAll();
         assertThat(KEYS).noneMatch(key -> at(coordinator).claim(key, "two"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
-    void replicaOnASnapshotThatNobodyRecognizes_isNoPartOfAMajority_untilItIsCompared(String coordinator) {
+    void replicaThatAcceptsASnapshot_isNoPartOfAMajority_untilItIsCompared(String coordinator) {
         claimWithoutA(CONFIG);
         cluster.restoreDisk("b");
+        cluster.acceptSnapshot("b", true);
         cluster.restart("b");
         cluster.reconnectAll();
         cluster.isolate("c");
@@ -99,9 +94,10 @@ class ClaimsUnderFaultsSimTest {
 
         assertThatExceptionOfType(QuorumException.class)
                 .isThrownBy(() -> at(coordinator).claim("key-0", "two"))
-                .withMessageContaining("it has crashed");
+                .withMessageContaining("storage.accept-snapshot");
         assertThat(cluster.await(cluster.open("a").admin().status(), LIMIT).getNotesList())
-                .anyMatch(note -> note.getDescription().startsWith("b has restarted"));
+                .anyMatch(note -> note.getDescription().startsWith("b may be on a snapshot"));
+
         cluster.reconnectAll();
         cluster.settle();
         cluster.crash("c");
@@ -125,7 +121,7 @@ class ClaimsUnderFaultsSimTest {
     }
 
     @Test
-    void crashedReplicas_serveClaimsTogether_whileAnotherMemberDelaysTheirCheck() {
+    void restoredReplicas_serveClaimsTogether_whileAnotherMemberDelaysTheirCheck() {
         cluster = SimulatedCluster.start(1, 4, CONFIG);
         KEYS.forEach(key -> at("a").claim(key, "one"));
         Store<byte[]> raw = cluster.open("a").store("names", Codec.bytes(), Reconciler.siblings());
@@ -133,37 +129,42 @@ class ClaimsUnderFaultsSimTest {
                 .filter(key -> !raw.get(key, Option.r(3)).answered().contains("d"))
                 .toList();
         cluster.ids().forEach(cluster::crash);
+        cluster.ids().forEach(id -> cluster.acceptSnapshot(id, true));
         List.of("a", "b", "c").forEach(cluster::restart);
         cluster.run(Duration.ofSeconds(5));
 
         assertThat(elsewhere).isNotEmpty().noneMatch(key -> at("a").claim(key, "two"));
     }
 
-    @Test
-    void cleanRestart_needsNoCheck() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartBesideADeadNode_stopsNoClaim(boolean isCrash) {
         claimWithoutA(CONFIG);
-        cluster.stop("b");
+        cluster.crash("c");
+        Consumer<String> end = isCrash ? cluster::crash : cluster::stop;
+        end.accept("b");
         cluster.run(Duration.ofSeconds(1));
         cluster.restart("b");
         cluster.reconnectAll();
-        cluster.isolate("c");
         cluster.run(Duration.ofSeconds(5));
 
         assertThat(KEYS).noneMatch(key -> at("a").claim(key, "two"));
+        assertThat(KEYS).allMatch(key -> at("b").claim("free-" + key, "two"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void firstClaim_needsOnlyAMajority_afterAnEarlierRestart(boolean isCrash) {
-        cluster = SimulatedCluster.start(1, 3, CONFIG);
-        Consumer<String> end = isCrash ? cluster::crash : cluster::stop;
-        end.accept("a");
-        cluster.run(Duration.ofSeconds(1));
-        cluster.restart("a");
-        cluster.settle();
-        cluster.stop("b");
+    @Test
+    void crash_delaysReadinessNoLongerForMoreData() {
+        cluster = SimulatedCluster.start(1, 3, CONFIG.with("anti-entropy.rate", "2KiB"));
+        cluster.open("a")
+                .store("values", Codec.utf8(), Reconciler.siblings())
+                .putAll(IntStream.range(0, 1_000).mapToObj(i -> Map.entry("key-" + i, "v")));
+        cluster.run(Duration.ofSeconds(5));
 
-        assertThat(KEYS).allMatch(key -> at("a").claim(key, "one"));
+        cluster.crash("c");
+        cluster.restart("c");
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(cluster.ids()).allMatch(id -> cluster.open(id).health().ready());
     }
 
     @Test
@@ -180,12 +181,13 @@ class ClaimsUnderFaultsSimTest {
     }
 
     @Test
-    void removingTheUnreachableReplica_letsARestartedOneCountAgain() {
+    void removingTheUnreachableReplica_letsARestoredOneCountAgain() {
         cluster = SimulatedCluster.start(1, 3, CONFIG);
         at("a").claim("key", "one");
         cluster.settle();
         cluster.crash("c");
         cluster.crash("b");
+        cluster.acceptSnapshot("b", true);
         cluster.restart("b");
         cluster.run(Duration.ofSeconds(15));
         assertThatExceptionOfType(QuorumException.class).isThrownBy(() -> at("a").owner("key"));

@@ -60,7 +60,7 @@ class FullOfTombstonesTest {
 
     /** Among five, the new node also holds partitions that only its join would have given it, until the change ends. */
     @ParameterizedTest
-    @CsvSource({"3, 64KiB", "5, 76KiB"})
+    @CsvSource({"3, 64KiB", "5, 78KiB"})
     void remove_afterAJoin_doesNotCountCopiedDataTwice(int members, String memory) {
         var unused = fillWhileAMemberIsDown(members);
         start(members + 1, memory);

@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
 import io.dynamo.json.internal.jackson.Members;
@@ -57,7 +58,7 @@ record Corrections<R extends Record>(RecordJson<R> json, Shape.Fields shape, Rec
             return exact;
         }
         throw new IllegalArgumentException("nothing is stored, because the field '"
-                + wrong.fields().get(0).name() + "' of " + json.store() + "/" + key
+                + wrong.fields().get(0).name() + "' of " + json.store() + "/" + DynamoException.escape(key)
                 + " would be read with another value."
                 + " If it is a map of sums, its constructor must treat a missing entry as 0");
     }

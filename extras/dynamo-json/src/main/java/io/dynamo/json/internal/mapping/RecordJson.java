@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Comparison;
 import io.dynamo.json.internal.jackson.Jackson;
@@ -58,7 +59,7 @@ record RecordJson<R extends Record>(String store, Class<R> type) {
     }
 
     IllegalArgumentException unstorable(String key, JacksonException e) {
-        return Refusals.unstorable(store + "/" + key + ": " + type.getSimpleName(), e);
+        return Refusals.unstorable(store + "/" + DynamoException.escape(key) + ": " + type.getSimpleName(), e);
     }
 
     /**
