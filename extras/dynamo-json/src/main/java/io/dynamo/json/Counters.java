@@ -74,10 +74,12 @@ public final class Counters {
                             .limit(SAMPLE_KEYS)
                             .iterator();
                     sample.hasNext(); ) {
-                fields = sample.next().read().value().orElseThrow().children("");
-                if (fields.equals(List.of("count"))) {
+                List<String> found = sample.next().read().value().orElseThrow().children("");
+                if (found.equals(List.of("count"))) {
                     return List.of();
                 }
+                // Earlier releases stored no field for a sum of 0, so a record without fields shows nothing.
+                fields = found.isEmpty() ? fields : found;
             }
             return fields;
         } catch (RuntimeException e) {

@@ -149,7 +149,8 @@ class RecordPatchTest {
             false | {'tasks':[{'id':2,'text':'rest'},{'id':1,'text':'scout','votes':9}]} | [Task[id=2, text=rest, votes=0], Task[id=1, text=scout, votes=9]]
             true | {'plan':'PAID'} | plan=PAID
             true | {'note':'late','home':null} | note=Optional[late], home=null
-            true | {'debt':8} | debt=8
+            false | {'debt':8} | debt=8
+            true | {'stock':{'c':4,'a/b':null}} | stock={c=4}
             true | {'empty':['it']} | empty=[it]
             """)
     void change_isReadByTheClass_whichCanStillUpdateTheRecord(boolean isForced, String json, String expected) {
@@ -171,7 +172,10 @@ class RecordPatchTest {
             true | {'home':'Oslo'} | /home is an object
             true | {'home':{'floor':true}} | /home/floor is an integer
             true | {'payment':{'@type':'Cash'}} | /payment/@type names the subtype
-            true | {'payment':{'pin':'1'}} | /payment/pin is not in the record
+            false | {'payment':{'pin':'1'}} | /payment/pin is not in the record
+            false | {'home':{'city':null}} | /home/city would be removed
+            true | {'stock':{'c':null}} | /stock/c is not in the record
+            true | {'stock':{'c':'many'}} | /stock/c is an integer
             true | {'coins':null} | /coins is a sum
             true | {'coins':9007199254740992} | would leave its range
             true | {'tags':{}} | /tags is an array
@@ -196,7 +200,7 @@ class RecordPatchTest {
             false | {'salt':'no way'} | /salt looks like bytes
             false | {'level':null} | /level may not allow null
             false | {'note':'late'} | /note is null, so its type is unknown
-            false | {'debt':8} | /debt is not in the record
+            false | {'dept':8} | /dept is not in the record
             false | {'empty':['it']} | /empty/0 is in a collection without elements
             """)
     void unsafeChange_isRefusedWithItsPath_andWritesNothing(boolean isForced, String json, String message) {

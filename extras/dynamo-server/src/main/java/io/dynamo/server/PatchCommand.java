@@ -18,14 +18,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "patch",
         description = {
-            "Changes fields that a record already has, and prints the record.",
+            "Changes the fields of a record, and prints the record.",
             "Merges with concurrent updates, and keeps the expiry. An object names the fields to change."
                     + " An array has all elements that a set or list is to have."
+                    + " With --force, a new name adds an entry to a map, and null removes one."
         },
         footer = {
             "%nExamples:",
             "  dynamo patch players alice '{\"name\":\"Alice\",\"home\":{\"city\":\"Oslo\"}}'",
-            "  dynamo get players alice | jq '{tags: (.tags - [\"new\"])}' \\",
+            "  dynamo patch --force players alice '{\"flags\":{\"beta\":true,\"old\":null}}'",
+            "  dynamo get --json players alice \\",
+            "    | jq '.values[0].record | {tags: (.tags - [\"new\"])}' \\",
             "    | dynamo patch players alice -"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -46,7 +49,7 @@ final class PatchCommand extends DataCommand {
     @Option(
             names = "--force",
             description =
-                    "Also writes values that only the record's class could check, such as enum constants and null.")
+                    "Also writes values that only the record's class could check, such as enum constants, null and map entries.")
     private boolean isForced;
 
     @Override

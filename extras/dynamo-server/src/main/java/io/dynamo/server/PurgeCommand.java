@@ -1,5 +1,9 @@
 package io.dynamo.server;
 
+import io.dynamo.json.internal.mapping.ZeroSums;
+import io.dynamo.api.document.Document;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.Entry;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.admin.ClusterAdmin.Member;
@@ -39,7 +43,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "purge",
         description = {
-            "Erases deleted values from the files of all members.",
+            "Erases deleted keys and values from the files of all members.",
             "Rewrites all data files, and takes two minutes or more after a recent delete.",
             "Names the members that it waits for. Exits with status 1 after the timeout."
         },
@@ -183,18 +187,33 @@ final class PurgeCommand implements Callable<Integer> {
         return waiting.isEmpty();
     }
 
-    /** Nodes erase an update that has lost to a delete when they store it. If an earlier build has, it takes a read. */
+    /**
+     * Erases what reads of records do not show. Nodes erase an update that has lost to a delete when they store it; if an
+     * earlier build has stored it, that takes a read. A sum of 0 takes an update.
+     */
     private boolean deleteLeftovers() {
         List<String> stores = DataCommand.status(client).getNodesList().stream()
                 .flatMap(node -> node.getDocumentStoresList().stream())
                 .distinct()
                 .toList();
         for (String name : stores) {
-            report("scanning store " + name + " for updates of deleted records");
+            report("scanning store " + name + " for updates of deleted records, and sums of 0");
             client.store(name, Codec.bytes(), Reconciler.siblings())
-                    .keys(io.dynamo.api.Option.askAll())
-                    .forEach(_ -> checkTimeout());
+                    .scan("", io.dynamo.api.Option.askAll())
+                    .forEach(entry -> {
+                        checkTimeout();
+                        eraseZeroSums(name, entry);
+                    });
         }
         return true;
+    }
+
+    private void eraseZeroSums(String store, Entry<byte[]> entry) {
+        if (DataCommand.document(entry.read())
+                .filter(document -> ZeroSums.erase(document).hasPendingChanges())
+                .isPresent()) {
+            client.store(store, Document.CODEC, Document.RECONCILER)
+                    .update(entry.key(), found -> found.map(ZeroSums::erase), RequestOptions.needingPrimary());
+        }
     }
 }

@@ -1,5 +1,12 @@
 package io.dynamo.server;
 
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Map;
+import io.dynamo.client.DynamoClient;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -110,6 +117,116 @@ class FixCommandsIT {
         assertFailed("patch names ann {}", 1, "names/ann is a claim");
 
         assertThat(names.owner("ann")).contains("one");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void putAndImport_refuseAStoreOfClaims_evenAnEmptyOne(boolean isEmpty) {
+        String store = "claims-" + isEmpty;
+        try (DynamoClient client = DynamoClient.connect(cluster.seed())) {
+            Claims names = Claims.open(client, store);
+            if (!isEmpty) {
+                names.claim("ann", "one");
+            }
+            String line = "{\"store\":\"" + store + "\",\"key\":\"cy\",\"values\":[{\"text\":\"two\"}]}\n";
+
+            assertFailed("put " + store + " cy two", 1, "holds claims");
+            Run restore = withInput("restore - --no-verify --overwrite --store " + store, line);
+
+            assertThat(restore.exitCode()).isOne();
+            assertThat(restore.err()).contains("holds claims");
+            assertThat(names.owner("cy")).isEmpty();
+        }
+    }
+
+    @Test
+    void getAndScan_showTheOwnerAndTheExpiryOfAClaim_orThatItIsFree() {
+        Claims seats = Claims.open(node, "seats");
+        seats.claim("{g}1", "ann\n");
+        seats.claim("{g}2", "bob", Option.expiresAt(Instant.parse("2999-01-01T00:00:00Z")));
+        seats.claim("{g}3", "cy");
+        seats.release("{g}3", "cy");
+
+        assertThat(cluster.run("scan seats {g}")).isEqualTo(done("""
+                {g}1\t{"owner":"ann\\n","expiry":null}
+                {g}2\t{"owner":"bob","expiry":"2999-01-01T00:00:00Z"}
+                {g}3\t{"free":true}
+                """));
+        assertThat(cluster.run("get seats {g}3")).isEqualTo(done("{\"free\":true}\n"));
+        assertThat(cluster.run("get --json seats {g}1").out())
+                .contains("\"values\":[{\"claim\":{\"owner\":\"ann\\n\",\"expiry\":null}}]");
+    }
+
+    @Test
+    void declaredSumOf0_isShown_andIsNoCounter() {
+        record Page(@Sum long visits) {}
+        Records<Page> pages = Records.open(node, "pages", new Page(0));
+        pages.update("new", page -> page);
+        pages.update("spent", _ -> new Page(7));
+        pages.update("spent", _ -> new Page(0));
+        Counters stock = Counters.open(node, "stock");
+        stock.add("k", 2);
+        stock.add("k", -2);
+
+        assertThat(cluster.run("scan pages").out().lines()).hasSize(2).allMatch(line -> line.endsWith("{\"visits\":0}"));
+        assertThat(cluster.run("get stock k")).isEqualTo(done("{\"count\":0}\n"));
+        assertFailed("increment pages spent 5", 1, "not counters");
+    }
+
+    @Test
+    void increment_amongRecordsWhoseLastHasNoFields_isRefused() {
+        Store<Document> pages = node.store("old-pages", Document.CODEC, Document.RECONCILER);
+        pages.update("{g}1", _ -> Optional.of(Document.EMPTY.add("/visits", 7)));
+        pages.update("{g}2", _ -> Optional.of(Document.EMPTY.renew("")));
+
+        assertFailed("increment old-pages {g}2 5", 1, "not counters");
+    }
+
+    @Test
+    void patch_addsAndRemovesTheEntriesOfAMap() {
+        record Device(String name, Set<String> scopes) {}
+        record User(Map<String, Boolean> flags, Map<String, Device> devices, @Sum Map<String, Long> owed) {}
+        Records<User> users = Records.open(node, "users", new User(Map.of(), Map.of(), Map.of()));
+        users.update("k", _ -> new User(Map.of("dark", true), Map.of("stolen", new Device("A", Set.of())), Map.of("x", 1L)));
+        String changes = """
+                {"flags":{"beta":true},"devices":{"stolen":null,"new":{"name":"B","scopes":["read"]}},"owed":{"x":null,"y":2}}""";
+
+        assertFailed("patch users k {\"flags\":{\"beta\":true}}", 1, "If /flags is a map, add --force");
+        assertFailed("patch users k {\"devices\":{\"stolen\":null}}", 1, "If /devices is a map, add --force");
+        assertFailed("patch --force users k {\"flags\":{\"beta\":1}}", 1, "/flags/beta is a boolean");
+        assertFailed("patch --force users k {\"flgas\":{\"beta\":true}}", 1, "/flgas is not in the record");
+        assertThat(cluster.run("patch --force users k " + changes).exitCode()).isZero();
+
+        User patched = new User(
+                Map.of("dark", true, "beta", true), Map.of("new", new Device("B", Set.of("read"))), Map.of("y", 2L));
+        assertThat(users.get("k")).contains(patched);
+        User changed = new User(Map.of(), Map.of("new", new Device("B", Set.of("read", "write"))), Map.of("y", 3L));
+        assertThat(users.update("k", _ -> changed)).isEqualTo(changed);
+        assertThat(users.get("k")).contains(changed);
+    }
+
+    @Test
+    void restore_fromAPipe_keepsItsCopyInNoNamedFile() {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        List<String> before = copiesIn(temporary);
+        List<String> during = new ArrayList<>();
+        InputStream pipe = new InputStream() {
+            @Override
+            public int read() {
+                during.addAll(copiesIn(temporary));
+                return -1;
+            }
+        };
+        String[] args = {"restore", "-", "--no-verify", "--connect", cluster.seed()};
+
+        assertThat(Main.commandLine(pipe, new ByteArrayOutputStream(), args).execute(args))
+                .isZero();
+
+        assertThat(during).isSubsetOf(before);
+    }
+
+    private static List<String> copiesIn(Path directory) {
+        return List.of(directory.toFile().list((_, name) -> name.startsWith("dynamo-input")));
     }
 
     @Test

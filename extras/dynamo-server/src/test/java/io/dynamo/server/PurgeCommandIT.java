@@ -1,5 +1,7 @@
 package io.dynamo.server;
 
+import io.dynamo.json.Sum;
+import io.dynamo.api.Claims;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -30,10 +32,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Erases a customer as the manual describes, and searches the raw files of three servers for the deleted values. */
+/** Erases a customer as the manual describes, and searches the raw files of three servers for what was deleted. */
 @Tag("nightly")
 class PurgeCommandIT {
     record Profile(String name, Map<String, Integer> scores) {}
+
+    record Ledger(@Sum Map<String, Long> owed) {}
 
     private static final String[] IDS = {"a", "b", "c"};
     private static final int FRAGMENT_CHARS = 12;
@@ -45,7 +49,7 @@ class PurgeCommandIT {
     Path directory;
 
     @Test
-    void purge_namesAMemberThatIsDown_andThenLeavesNoDeletedValueInAnyFile() throws IOException {
+    void purge_namesAMemberThatIsDown_andThenLeavesNoDeletedKeyOrValueInAnyFile() throws IOException {
         Clocks clocks = new Clocks(directory);
         Stream.of(IDS).forEach(id -> clocks.set(id, Duration.ZERO));
         try (Processes cluster = new Processes(
@@ -68,11 +72,14 @@ class PurgeCommandIT {
                 notes.put("alice/reused", secret(), Option.w(3));
                 Records.open(client, "profiles", new Profile("", Map.of()))
                         .put("alice/", new Profile(secret(), Map.of(secret(), 1)), Option.w(3));
+                Claims.open(client, "emails").claim("alice/" + secret(), secret());
+                notes.put("alice/" + secret(), "expiring", Option.expiresAfter(Duration.ofDays(1)));
+                settleDebts(cluster, Records.open(client, "ledgers", new Ledger(Map.of())));
                 cluster.kill("c");
                 Store<String> pairs = client.store("pairs", Codec.utf8(), Reconciler.lastWriteWins());
                 IntStream.range(0, 8).forEach(i -> pairs.put("alice/" + i, secret()));
 
-                for (String store : List.of("notes", "profiles", "pairs")) {
+                for (String store : List.of("notes", "profiles", "pairs", "emails")) {
                     Run deleted = run(cluster, "delete " + store + " --prefix alice/");
                     assertThat(deleted.out()).as(deleted.err()).startsWith("Deleted");
                 }
@@ -95,7 +102,20 @@ class PurgeCommandIT {
             assertThat(purged.exitCode()).as(purged.err()).isZero();
             assertThat(filesWith(cluster, secrets)).isEmpty();
             assertThat(filesWith(cluster, List.of(kept.substring(0, 48)))).hasSizeGreaterThanOrEqualTo(3);
+            assertThat(run(cluster, "get ledgers shop").out()).isEqualTo("{\"owed\":{\"bob\":1}}\n");
             assertThat(run(cluster, "get notes bob/large").out()).startsWith(kept);
+        }
+    }
+
+    /** Takes the entries of a map to 0: one that was put, and one to which two writers have added. */
+    private void settleDebts(Processes cluster, Records<Ledger> ledgers) {
+        String put = secret();
+        String added = secret();
+        ledgers.put("shop", new Ledger(Map.of(put, 5L, "bob", 1L)));
+        ledgers.update("shop", _ -> new Ledger(Map.of(put, 5L, added, 5L, "bob", 1L)));
+        try (DynamoClient other = connect(cluster)) {
+            Records.open(other, "ledgers", new Ledger(Map.of()))
+                    .update("shop", _ -> new Ledger(Map.of(put, 0L, added, 0L, "bob", 1L)));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.dynamo.server;
 
+import static org.assertj.core.api.Assertions.fail;
+import java.nio.file.Files;
+import java.io.IOException;
 import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Upgrades three servers from the commit in {@code .ci/baseline} to this build, and rolls one back, as
  * docs/deploying.md describes it. A load from this build's client runs throughout. After each step, the old client and
- * the new one each make all {@link PublicCalls}.
+ * the new one each make all {@link PublicCalls}. A second test upgrades from an older protocol, as the README of the
+ * manifests describes it.
  */
 @Tag("nightly")
 @Timeout(900)
@@ -44,6 +48,7 @@ class UpgradeIT {
 
     private static final Path ROOT = Path.of("..", "..").toAbsolutePath();
     private static final Path OLD = ROOT.resolve("target/baseline/extras/dynamo-server/target/dynamo.jar");
+    private static final String OLDER_PROTOCOL = "36eb4ef6";
     private static final String[] IDS = {"a", "b", "c"};
     private static final String GROUP = "{team}";
     private static final String KEY = GROUP + "board";
@@ -66,11 +71,9 @@ class UpgradeIT {
     @TempDir
     private Path directory;
 
-    @BeforeEach
-    void startTheBaseline() {
-        run(List.of(ROOT.resolve(".ci/build-baseline").toString()));
+    private void startOn(Path jar) {
         cluster = new Processes(directory, "request.timeout=10s");
-        Stream.of(IDS).forEach(id -> cluster.install(id, OLD));
+        Stream.of(IDS).forEach(id -> cluster.install(id, jar));
         cluster.bootstrap(IDS);
     }
 
@@ -81,6 +84,8 @@ class UpgradeIT {
 
     @Test
     void servers_upgradedOneByOneAndOneRolledBack_keepServing_andLoseNothing() {
+        run(List.of(ROOT.resolve(".ci/build-baseline").toString()));
+        startOn(OLD);
         DynamoConfig config = DynamoConfig.of(Map.of("client.seeds", cluster.address("a"), "client.timeout", "10s"));
         try (DynamoClient client = DynamoClient.connect(config);
                 CartLoad adds = new CartLoad(cluster, "upgrade", Duration.ofMillis(50));
@@ -105,6 +110,50 @@ class UpgradeIT {
             adds.assertRefusedAtMost(0);
             mixed.assertAllWasRight();
             System.out.println(acknowledged.tasks().size() + " appends to a list");
+        }
+    }
+
+    @Test
+    void newProtocol_canBeUndoneAfterAStalledRollout_andIsReachedByTheStepsOfTheReadme() throws IOException {
+        run(List.of(ROOT.resolve(".ci/build-baseline").toString(), OLDER_PROTOCOL));
+        Path older = ROOT.resolve("target/baseline-" + OLDER_PROTOCOL + "/extras/dynamo-server/target/dynamo.jar");
+        startOn(older);
+        command(older, "a", "put", "notes", "first", "one");
+
+        // A rollout replaces the last pod first, and then waits for it.
+        cluster.stop("c");
+        cluster.install("c", DynamoJar.JAR);
+        cluster.launch("c").awaitOutput("keeps the format of an earlier release");
+        IntStream.range(0, 5).forEach(i -> command(older, "a", "put", "notes", "stalled-" + i, "two"));
+        cluster.stop("c");
+        cluster.install("c", older);
+        cluster.start("c");
+        command(older, "c", "wait-ready");
+
+        String readme = Files.readString(Path.of("deploy", "README.md")).replace("\r", "");
+        String section = readme.substring(readme.indexOf("### Upgrade to a new protocol"));
+        section.split("```(sh)?\n", -1)[1].lines().forEach(this::kubectl);
+
+        assertThat(command(DynamoJar.JAR, "c", "scan", "notes").lines()).hasSize(6).contains("first\tone");
+        command(DynamoJar.JAR, "c", "put", "notes", "last", "three");
+        cluster.stop("c");
+        cluster.install("c", older);
+        cluster.launch("c").awaitOutput("written by a newer release");
+    }
+
+    /** Does to the processes what a command does to the pods. */
+    private void kubectl(String command) {
+        switch (command.replace(" --timeout 10m", "")) {
+            case "kubectl scale statefulset/dynamo --replicas 0" -> Stream.of(IDS).forEach(cluster::stop);
+            case "kubectl wait pod --selector app=dynamo --for delete" ->
+                assertThat(cluster.running()).isEmpty();
+            case "kubectl apply -k production" -> {
+                Stream.of(IDS).forEach(id -> cluster.install(id, DynamoJar.JAR));
+                Stream.of(IDS).forEach(cluster::launch);
+            }
+            case "kubectl rollout status statefulset/dynamo" -> Stream.of(IDS).forEach(cluster::awaitServing);
+            case "kubectl exec dynamo-0 -- dynamo wait-ready" -> command(DynamoJar.JAR, "a", "wait-ready");
+            default -> fail("this test cannot follow: " + command);
         }
     }
 
@@ -173,8 +222,12 @@ class UpgradeIT {
     }
 
     private String oldCommand(String seed, String... arguments) {
+        return command(OLD, seed, arguments);
+    }
+
+    private String command(Path jar, String seed, String... arguments) {
         return run(DynamoJar.command(
-                OLD, List.of("client.seeds=" + cluster.address(seed), "client.timeout=10s"), arguments));
+                jar, List.of("client.seeds=" + cluster.address(seed), "client.timeout=10s"), arguments));
     }
 
     private String run(List<String> command) {

@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.operation.StoreHandle;
@@ -182,7 +183,7 @@ final class Edit {
         int depth = 0;
         for (int at = path.length() > Document.DEPTH_MAX ? 0 : -1; at >= 0; at = path.indexOf('/', at + 1)) {
             if (++depth > Document.DEPTH_MAX) {
-                throw Refusals.tooDeep(limit.store + "/" + limit.key);
+                throw Refusals.tooDeep(limit.store + "/" + DynamoException.escape(limit.key));
             }
         }
     }
@@ -280,6 +281,14 @@ final class Edit {
         if (!stored.hasValue() && stored.sum() == 0) {
             defaults.put(stored.path(), value);
         }
+    }
+
+    /**
+     * Gives a {@code @Sum} field the default 0, to which its increments add. Tools then show the field at 0 too, and a
+     * put decides it, which it does only for the paths that it has (ADR 0070).
+     */
+    void declareSum(StoredNode field) {
+        defaults.put(field.path(), "0");
     }
 
     /** Sets a node to a JSON text, unless that equals {@code before}. Returns whether the value has changed. */

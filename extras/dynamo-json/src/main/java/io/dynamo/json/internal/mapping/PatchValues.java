@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import java.util.stream.Stream;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
 import java.math.BigDecimal;
@@ -107,8 +108,18 @@ record PatchValues(boolean isForced) {
         ObjectNode result = Jackson.NODES.objectNode().setAll((ObjectNode) model);
         wanted.forEachEntry((name, member) -> {
             String at = Document.path(path, name);
+            boolean mayBeEntry = !isElement && !name.equals(TYPE);
             if (!model.has(name)) {
-                throw unknown(at);
+                if (!mayBeEntry || member.isNull()) {
+                    throw unknown(at);
+                }
+                result.set(name, newEntry(path, name, model.valueStream(), member));
+                return;
+            }
+            if (mayBeEntry && member.isNull() && !model.get(name).isNull()) {
+                doubtRemoval(path, at);
+                result.remove(name);
+                return;
             }
             if (name.equals(TYPE) && !member.equals(model.get(name))) {
                 throw refusal(at, "names the subtype, which cannot change");
@@ -119,6 +130,36 @@ record PatchValues(boolean isForced) {
             throw incomplete(path);
         }
         return result;
+    }
+
+    /** Returns the value to store for a new entry of a map. The first of the other entries is its model. */
+    JsonNode newEntry(String map, String name, Stream<JsonNode> others, JsonNode wanted) {
+        String path = Document.path(map, name);
+        if (!isForced) {
+            throw refusal(path, "is not in the record. If " + map + " is a map, add --force to add this entry");
+        }
+        return others.filter(other -> !other.isNull())
+                .findFirst()
+                .map(model -> conformEntry(path, model, wanted))
+                .orElse(wanted);
+    }
+
+    /** The entries may be maps themselves, or of several subtypes, so only the members that both have are compared. */
+    private JsonNode conformEntry(String path, JsonNode model, JsonNode wanted) {
+        if (StoredForm.isAbsent(model)) {
+            return wanted;
+        } else if (!model.isObject() || !wanted.isObject()) {
+            return conform(path, model, wanted, /* isElement= */ true);
+        }
+        ObjectNode result = Jackson.NODES.objectNode();
+        wanted.forEachEntry((name, member) -> result.set(name, conformEntry(Document.path(path, name), model.path(name), member)));
+        return result;
+    }
+
+    void doubtRemoval(String map, String path) {
+        if (!isForced) {
+            throw refusal(path, "would be removed. If " + map + " is a map, add --force to remove this entry");
+        }
     }
 
     /** Assumes the narrowest of int, long and BigInteger that holds the stored number. */

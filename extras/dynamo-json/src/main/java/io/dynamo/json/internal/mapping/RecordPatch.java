@@ -25,7 +25,8 @@ import tools.jackson.databind.node.MissingNode;
  * Changes the fields of a stored record without its class. The {@link StoredForm} shows how each part merges, so a
  * patch writes what an update to the same values would write. {@link PatchValues} checks the new values.
  *
- * <p>An object of the patch names the members to change. An array has all elements that the collection is to have.
+ * <p>An object of the patch names the members to change. In one that may be a map, it can also add members, and remove
+ * them with {@code null}. An array has all elements that the collection is to have.
  */
 public final class RecordPatch {
     private final JsonNode fields;
@@ -98,7 +99,7 @@ public final class RecordPatch {
         } else if (isObject ? !wanted.isObject() : !wanted.isArray()) {
             throw PatchValues.otherType(path, isObject ? "an object" : "an array", wanted);
         } else if (isObject) {
-            writeMembers(edit, path, stored, wanted);
+            writeEntries(edit, path, stored, wanted);
         } else if (StoredForm.isSet(stored)) {
             writeSet(edit, path, stored, wanted);
         } else {
@@ -106,7 +107,42 @@ public final class RecordPatch {
         }
     }
 
-    /** A sum of 0 is not stored, so it cannot be told from a misspelled name. */
+    /** Writes to a map or a nested record. They have the same stored form. */
+    private void writeEntries(Edit edit, String path, StoredNode object, JsonNode wanted) {
+        wanted.forEachEntry((name, member) -> {
+            String at = Document.path(path, name);
+            StoredNode entry = object.child(name);
+            boolean isStored = entry.hasValue() || entry.sum() != 0;
+            if (isStored && (!member.isNull() || entry.is("null"))) {
+                write(edit, at, entry, member);
+            } else if (!member.isNull()) {
+                addEntry(edit, path, object, name, member);
+            } else if (isStored) {
+                values.doubtRemoval(path, at);
+                edit.remove(entry);
+            } else {
+                throw PatchValues.unknown(at);
+            }
+        });
+    }
+
+    /** Only the class knows how the parts of a new entry merge. So it is stored whole, until an update splits it. */
+    private void addEntry(Edit edit, String path, StoredNode map, String name, JsonNode wanted) {
+        List<StoredNode> others = map.children();
+        JsonNode value = values.newEntry(
+                path,
+                name,
+                others.stream().map(other -> StoredForm.parse(StoredForm.text(other, MissingNode.getInstance()))),
+                wanted);
+        if (value.isIntegralNumber() && others.stream().anyMatch(other -> other.sum() != 0)) {
+            add(edit, map.child(name), BigInteger.ZERO, value.bigIntegerValue());
+        } else {
+            edit.set(map.child(name), StoredForm.undeclaredText(value));
+        }
+        var _ = edit.renewIfAdded(map, /* hasAdded= */ true);
+    }
+
+    /** Earlier releases did not store a sum of 0, so it cannot be told from a misspelled name. */
     private void writeAbsent(Edit edit, String path, StoredNode stored, JsonNode wanted) {
         if (!wanted.isIntegralNumber() || stored.isNameless()) {
             throw PatchValues.unknown(path);
@@ -198,7 +234,9 @@ public final class RecordPatch {
                         at, "has a new, repeated or missing '" + id + "'; allowed: each stored one once");
             }
             StoredNode content = item.content();
-            if (!content.children().stream().allMatch(field -> element.has(field.name()))) {
+            // A 0 may be left out, because earlier releases did not show a sum of 0.
+            if (!content.children().stream()
+                    .allMatch(field -> element.has(field.name()) || (field.is("0") && field.sum() == 0))) {
                 throw PatchValues.incomplete(at);
             }
             writeMembers(edit, at, content, element);

@@ -32,7 +32,6 @@ final class RecordWriter<R extends Record> {
     private final Shape.Fields shape;
     private final RecordReader<R> reader;
     private final Corrections<R> corrections;
-    private final ZeroSums zeroSums;
     private final Edit.Settings settings;
     /** A record that is {@code @Whole} may have conversions, so its fields say nothing about its JSON. */
     private final boolean isWhole;
@@ -47,7 +46,6 @@ final class RecordWriter<R extends Record> {
         this.shape = shape;
         this.reader = reader;
         this.corrections = new Corrections<>(json, shape, reader);
-        this.zeroSums = new ZeroSums(shape);
         this.settings = settings;
         this.isWhole = Members.isWhole(json.type());
         String key = "(the initial record)";
@@ -154,11 +152,7 @@ final class RecordWriter<R extends Record> {
             };
         }
         int bytes = exact == null ? Jackson.text(after).length() : differ.chars();
-        return new SizedChange<>(bytes, found -> {
-            Document stored = found.orElse(Document.EMPTY);
-            Document changed = put(key, stored, exact, after);
-            return Optional.of(isWhole ? changed : zeroSums.addTo(changed, stored, after));
-        });
+        return new SizedChange<>(bytes, found -> Optional.of(put(key, found.orElse(Document.EMPTY), exact, after)));
     }
 
     private Document put(String key, Document stored, Differ.@Nullable Result exact, JsonNode after) {

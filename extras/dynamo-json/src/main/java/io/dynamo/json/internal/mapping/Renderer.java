@@ -151,7 +151,7 @@ final class Renderer {
                 }
                 add(',');
             }
-            isRegular &= side == 0 || isId || field.shape() instanceof Shape.Count;
+            isRegular &= isId || (side == 0 && (!(field.shape() instanceof Shape.Count) || root.at(child).hasValue()));
             child = side == 0 ? table.nextSibling(child) : child;
         }
         while (child != NONE) {

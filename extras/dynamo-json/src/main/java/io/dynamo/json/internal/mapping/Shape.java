@@ -209,7 +209,11 @@ sealed interface Shape {
             for (Field field : byName) {
                 String name = field.name;
                 if (!name.equals(id) && (!isPartial || after.has(name))) {
-                    field.shape.write(edit, stored.child(name), before.path(name), after.path(name));
+                    StoredNode child = stored.child(name);
+                    field.shape.write(edit, child, before.path(name), after.path(name));
+                    if (field.shape instanceof Count && (!child.hasValue() || !before.isObject())) {
+                        edit.declareSum(child);
+                    }
                 }
             }
         }
@@ -287,7 +291,11 @@ sealed interface Shape {
                     String key = entry.getKey();
                     String name = spellings.getOrDefault(key, key);
                     JsonNode oldValue = old.has(name) ? old.path(name) : old.path(key);
-                    hasAdded |= values.write(edit, object.child(name), oldValue, entry.getValue());
+                    StoredNode child = object.child(name);
+                    hasAdded |= values.write(edit, child, oldValue, entry.getValue());
+                    if (values instanceof Count) {
+                        ZeroSums.mark(edit, child, StoredForm.count(entry.getValue()).signum() == 0);
+                    }
                 }
                 return edit.renewIfAdded(object, hasAdded);
             });
