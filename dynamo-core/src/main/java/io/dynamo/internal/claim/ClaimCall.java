@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * that makes progress.
  *
  * <p>The calls of one node or client take turns per key. So they do not spoil each other's ballots, and a release
- * follows every claim that began before it. A call that changes nothing passes its read on, so that one read answers
- * all that were waiting. Used by one thread at a time.
+ * follows every claim that began before it. Each passes the state that it ends with on, so that one read or ballot
+ * answers all that were waiting and need no further change. Used by one thread at a time.
  */
 final class ClaimCall extends QueuedOperation<Optional<String>> {
     /** How long another ballot may stand still before this call takes over, unless requests are slow. */
@@ -69,7 +69,7 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
         Claim apply(Claim current);
     }
 
-    /** A read that has found a settled state. */
+    /** A settled state, with the read that gives it a time. The state was current at some moment after that read began. */
     private record SettledRead(TimedRead read, ClaimState state, long startNanos) {}
 
     private final Function<TimedRead, Change> changeAt;
@@ -81,6 +81,8 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
 
     // Fixed at the first read, so that all ballots of the call ask for the same expiry.
     private @Nullable Change change;
+    private @Nullable TimedRead firstRead;
+    private long firstReadNanos;
     // The ballot of this call; null unless all of its writes so far have succeeded.
     private @Nullable Ballot ballot;
     // The start of the read on which that ballot builds; without a ballot, of the latest read.
@@ -126,13 +128,13 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
         if (shared != null
                 && shared.startNanos - arrivedNanos > 0
                 && wanted(shared.read, shared.state).equals(shared.state.claim())) {
-            return unchanged(shared);
+            return endWith(shared);
         }
         change = null;
         return read();
     }
 
-    private Step<Optional<String>> unchanged(SettledRead read) {
+    private Step<Optional<String>> endWith(SettledRead read) {
         if (successor().orElse(null) instanceof ClaimCall next && Objects.equals(next.options.r(), options.r())) {
             next.inherited = read;
         }
@@ -151,6 +153,8 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
     private Change change(TimedRead read) {
         if (change == null) {
             change = changeAt.apply(read);
+            firstRead = read;
+            firstReadNanos = stepStartNanos;
         }
         return change;
     }
@@ -176,7 +180,9 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
         if (state.promised().equals(ballot)) {
             if (state.accepted().equals(ballot)) {
                 // The proposal has taken effect. The mark only saves later calls a ballot, so its write may fail.
-                return write(state.chosen(), read, () -> result(state.claim()), _ -> result(state.claim()));
+                // With the time of the first read, a waiting renewal asks for the same expiry, and needs no ballot.
+                SettledRead chosen = new SettledRead(Objects.requireNonNull(firstRead), state.chosen(), firstReadNanos);
+                return write(chosen.state, read, () -> endWith(chosen), _ -> endWith(chosen));
             }
             mayHaveChanged |= !wanted.equals(current(read, state));
             return write(state.propose(wanted), read, this::read, this::afterFailedWrite);
@@ -185,7 +191,7 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
         basisNanos = stepStartNanos;
         // An expiry is a change like any other. Otherwise a node with a slower clock would bring the claim back.
         if (state.isSettled() && wanted.equals(state.claim())) {
-            return unchanged(new SettledRead(read, state, basisNanos));
+            return endWith(new SettledRead(read, state, basisNanos));
         }
         return state.isSettled() || isStalled(state) ? promise(state, read) : pause();
     }

@@ -163,6 +163,21 @@ class ClaimsSimTest {
     }
 
     @Test
+    void renewalsOfOneOwner_shareABallot_soThatAReleaseGetsThrough() {
+        start(3, CONFIG);
+        AsyncClaims claims = at("a").async();
+        List<CompletableFuture<Boolean>> renewals = IntStream.range(0, 500)
+                .mapToObj(_ -> claims.claim("ann", "one", Option.expiresAfter(Duration.ofHours(1)))
+                        .toCompletableFuture())
+                .toList();
+
+        at("a").release("ann", "one");
+
+        assertThat(renewals).allSatisfy(call -> assertThat(call).isCompletedWithValue(true));
+        assertThat(at("b").owner("ann")).isEmpty();
+    }
+
+    @Test
     void waitingCall_sharesNoReadFromBeforeAnEarlierChange_orFromBeforeItBegan() {
         start(3, CONFIG);
         AsyncClaims claims = at("a").async();
