@@ -1,5 +1,7 @@
 package io.dynamo.json;
 
+import io.dynamo.api.WriteId;
+import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -220,6 +222,37 @@ class RecordPatchTest {
         patch(JsonNumbers.quoteInexact(Json.of(before)).replace("19.90", "19.9"), /* isForced= */ false);
 
         assertThat(stored()).isEqualTo(before);
+    }
+
+    @Test
+    void addedEntry_mergesAsIfTheApplicationHadAddedIt() {
+        record Device(String name, @Sum long uses) {}
+        record User(Map<String, Device> devices) {}
+        Records<User> users = Records.open(cluster.node("a"), "users", new User(Map.of()));
+        Store<Document> raw = cluster.node("a").store("users", Document.CODEC, Document.RECONCILER);
+        Function<String, Document> patched = json -> RecordPatch.parse(json.replace('\'', '"').getBytes(UTF_8), true)
+                .apply(raw, "users", "k")
+                .orElseThrow();
+        users.put("k", new User(Map.of()));
+        Document added = patched.apply("{'devices':{'d':{'name':'old','uses':5}}}");
+        WriteId id = new WriteId(System.currentTimeMillis(), 1);
+        Document renamed = added.set("/devices/d/name", "\"new\"").stamp(id);
+        Document removed = added.remove("/devices/d").stamp(id);
+
+        users.update("k", _ -> new User(Map.of("d", new Device("old", 6))));
+        Document used = raw.get("k").value().orElseThrow();
+
+        assertThat(Json.of(Writers.merge(used, removed))).isEqualTo("{\"devices\":{}}");
+        assertThat(Json.of(Writers.merge(used, renamed))).contains("\"name\":\"new\",\"uses\":6");
+    }
+
+    @Test
+    void nestedSum_thatAnEarlierReleaseHasNotStored_canBeSet() {
+        documents.update("k", found -> found.map(document -> document.remove("/home/floor")));
+
+        patch("{'home':{'floor':3}}", /* isForced= */ true);
+
+        assertThat(accounts.get("k").orElseThrow().home()).isEqualTo(new Home("Oslo", 3));
     }
 
     @Test

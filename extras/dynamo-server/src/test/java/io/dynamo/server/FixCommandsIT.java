@@ -193,7 +193,7 @@ class FixCommandsIT {
 
         assertFailed("patch users k {\"flags\":{\"beta\":true}}", 1, "If /flags is a map, add --force");
         assertFailed("patch users k {\"devices\":{\"stolen\":null}}", 1, "If /devices is a map, add --force");
-        assertFailed("patch --force users k {\"flags\":{\"beta\":1}}", 1, "/flags/beta is a boolean");
+        assertFailed("patch --force users k {\"flags\":{\"beta\":\"on\"}}", 1, "/flags/beta is a boolean");
         assertFailed("patch --force users k {\"flgas\":{\"beta\":true}}", 1, "/flgas is not in the record");
         assertThat(cluster.run("patch --force users k " + changes).exitCode()).isZero();
 

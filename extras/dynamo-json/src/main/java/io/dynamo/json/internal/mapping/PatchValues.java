@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the model's form can read is a <em>doubt</em>, and is refused unless the patch is forced.
  */
 record PatchValues(boolean isForced) {
-    private static final String TYPE = "@type";
+    static final String TYPE = "@type";
     /** How many stored elements a new one is compared with. */
     private static final int MODELS_MAX = 16;
 
@@ -140,6 +140,8 @@ record PatchValues(boolean isForced) {
         }
         return others.filter(other -> !other.isNull())
                 .findFirst()
+                // Beside other types, an integer is a sum of a nested record. Earlier releases did not store one of 0.
+                .filter(model -> model.isNumber() || !wanted.isIntegralNumber())
                 .map(model -> conformEntry(path, model, wanted))
                 .orElse(wanted);
     }

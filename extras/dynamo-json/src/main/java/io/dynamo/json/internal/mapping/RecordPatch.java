@@ -1,5 +1,6 @@
 package io.dynamo.json.internal.mapping;
 
+import org.jspecify.annotations.Nullable;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
@@ -126,7 +127,6 @@ public final class RecordPatch {
         });
     }
 
-    /** Only the class knows how the parts of a new entry merge. So it is stored whole, until an update splits it. */
     private void addEntry(Edit edit, String path, StoredNode map, String name, JsonNode wanted) {
         List<StoredNode> others = map.children();
         JsonNode value = values.newEntry(
@@ -137,9 +137,25 @@ public final class RecordPatch {
         if (value.isIntegralNumber() && others.stream().anyMatch(other -> other.sum() != 0)) {
             add(edit, map.child(name), BigInteger.ZERO, value.bigIntegerValue());
         } else {
-            edit.set(map.child(name), StoredForm.undeclaredText(value));
+            create(edit, map.child(name).path(), others.isEmpty() ? null : others.getFirst(), value);
         }
         var _ = edit.renewIfAdded(map, /* hasAdded= */ true);
+    }
+
+    /**
+     * Stores an object in parts, so that it merges like one that the application has added, unless another entry shows that
+     * it is stored whole. Only the class can tell a set from a list, so an array stays whole until an update changes it.
+     */
+    private static void create(Edit edit, String path, @Nullable StoredNode model, JsonNode value) {
+        boolean isWhole = value.has(PatchValues.TYPE)
+                || (model != null && model.hasValue() && !model.is("null") && !StoredForm.isObject(model));
+        if (value.isObject() && !isWhole) {
+            edit.set(path, Document.BRANCH);
+            value.forEachEntry((name, member) ->
+                    create(edit, Document.path(path, name), model == null ? null : model.child(name), member));
+        } else {
+            edit.set(path, StoredForm.undeclaredText(value));
+        }
     }
 
     /** Earlier releases did not store a sum of 0, so it cannot be told from a misspelled name. */
