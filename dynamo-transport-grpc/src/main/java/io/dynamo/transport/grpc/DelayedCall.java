@@ -1,5 +1,7 @@
 package io.dynamo.transport.grpc;
 
+import org.jspecify.annotations.Nullable;
+import io.grpc.Status;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -10,12 +12,22 @@ import java.util.function.Consumer;
 /** Starts a gRPC call later, and keeps its events in order until then. gRPC reports one event at a time. */
 final class DelayedCall<Q> extends ServerCall.Listener<Q> {
     private final Context context = Context.current();
+    private final ServerCall<Q, ?> call;
 
     /** Completes when the call has started, and has handled all events so far. */
     private CompletableFuture<ServerCall.Listener<Q>> handled;
 
     <A> DelayedCall(CompletableFuture<Void> ready, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        this.handled = ready.thenApplyAsync(_ -> next.startCall(call, headers), context.fixedContextExecutor(Runnable::run));
+        this.call = call;
+        this.handled = ready.thenApplyAsync(_ -> next.startCall(call, headers), context.fixedContextExecutor(Runnable::run))
+                .whenComplete(this::closeAfterFailure);
+    }
+
+    /** On an event loop, gRPC would do this itself. */
+    private void closeAfterFailure(ServerCall.@Nullable Listener<Q> listener, @Nullable Throwable failure) {
+        if (failure != null) {
+            call.close(Status.UNKNOWN.withCause(failure), new Metadata());
+        }
     }
 
     private void report(Consumer<ServerCall.Listener<Q>> event) {
@@ -25,7 +37,7 @@ final class DelayedCall<Q> extends ServerCall.Listener<Q> {
             handled = handled.thenApply(listener -> {
                 context.run(() -> event.accept(listener));
                 return listener;
-            });
+            }).whenComplete(this::closeAfterFailure);
         }
     }
 

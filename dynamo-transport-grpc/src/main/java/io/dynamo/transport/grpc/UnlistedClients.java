@@ -70,14 +70,17 @@ final class UnlistedClients {
             CompletableFuture<Void> answered = new CompletableFuture<>();
             asking = answered;
             executor.execute(() -> {
-                finish(readAnswer(name));
-                answered.complete(null);
+                try {
+                    last = readAnswer(name);
+                } finally {
+                    finish();
+                    answered.complete(null);
+                }
             });
             return answered.completeOnTimeout(null, WAIT_SECONDS, TimeUnit.SECONDS);
         }
 
-        private synchronized void finish(Answer answer) {
-            last = answer;
+        private synchronized void finish() {
             asking = null;
         }
     }
@@ -121,7 +124,7 @@ final class UnlistedClients {
                 String key = "access." + name + "." + permission.name().toLowerCase(Locale.ROOT);
                 source.apply(key).ifPresent(setting -> found.put(key, setting));
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
             throw new IllegalStateException("the node cannot read transport.grpc.access." + name, e);
         }
         PluginConfig config = new PluginConfig("transport.grpc", found);

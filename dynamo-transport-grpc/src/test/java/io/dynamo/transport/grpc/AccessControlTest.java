@@ -159,6 +159,23 @@ class AccessControlTest {
     }
 
     @Test
+    void unlistedClient_afterAnErrorOfTheSource_isLookedUpAgain() {
+        AtomicLong lookups = new AtomicLong();
+        UnlistedClients clients = new UnlistedClients(
+                _ -> {
+                    if (lookups.incrementAndGet() == 1) {
+                        throw new ExceptionInInitializerError();
+                    }
+                    return Optional.empty();
+                },
+                () -> 0,
+                Runnable::run);
+
+        assertThat(catchThrowable(() -> clients.grantedTo("reports"))).hasMessageContaining("cannot read");
+        assertThat(clients.grantedTo("reports")).isEmpty();
+    }
+
+    @Test
     void everyRpc_ofARunningServer_hasARule() throws Exception {
         int port = FreePorts.inARow(1);
         ManagedChannel channel = Grpc.newChannelBuilder("127.0.0.1:" + port, InsecureChannelCredentials.create())
