@@ -76,6 +76,9 @@ final class DirectoryUpgrade {
 
     private static CompletableFuture<Void> raise(StorageEngine engine, NodeSettings settings, byte[] directory) {
         WriteBatch batch = MetaKey.CLOSED.delete(NodeIdentity.put(new WriteBatch(), settings, directory));
+        if (!NodeIdentity.isOutdated(engine)) {
+            return new MetaStore(engine).sync(batch); // An attempt that has failed may have been applied.
+        }
         // Without these lists, a tombstone that comes back from another replica is merely purged once more.
         batch.deleteRange(KeySpace.META, MetaKey.PURGED_KEYS.bytes(), StoredKey.endOf(MetaKey.PURGED_KEYS.bytes()));
         try (StorageEngine.Scan ids = engine.scan(KeySpace.WRITE_IDS, new byte[0], /* to= */ null)) {

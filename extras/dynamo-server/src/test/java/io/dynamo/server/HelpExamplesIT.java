@@ -1,5 +1,7 @@
 package io.dynamo.server;
 
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -43,31 +45,23 @@ class HelpExamplesIT {
     private static final Map<String, String> ENDLESS = Map.of(
             "serve", DynamoJar.OPEN,
             "dashboard", "http://",
-            "monitor-backups", "http://",
             "watch players", "Alcie",
             "watch likes", "7",
             "watch presence", "here");
 
-    private static CommandLineCluster cluster;
+    private CommandLineCluster cluster;
 
     @TempDir
     Path directory;
 
-    @BeforeAll
-    static void open() {
-        cluster = CommandLineCluster.open(4, DynamoConfig.empty());
-    }
-
-    @AfterAll
-    static void close() {
+    @AfterEach
+    void close() {
         cluster.close();
     }
 
-    /** A purge comes first, because after a delete it takes minutes. */
     static Stream<String> examples() {
         return examplesOf(Main.commandLine(InputStream.nullInputStream(), new ByteArrayOutputStream(), new String[0]))
-                .distinct()
-                .sorted(Comparator.comparing(example -> !example.contains("purge")));
+                .distinct();
     }
 
     private static Stream<String> examplesOf(CommandLine command) {
@@ -80,10 +74,18 @@ class HelpExamplesIT {
     @ParameterizedTest
     @MethodSource("examples")
     void example_works(String example) throws IOException {
+        // The node d is a member, unless the example adds it.
+        boolean addsD = example.matches("dynamo (plan )?(add|replace) .*");
+        cluster = CommandLineCluster.open(addsD ? 3 : example.contains("quorum") ? 5 : 4, DynamoConfig.empty());
         createWhatTheExamplesName();
+        if (example.contains("remove c")) {
+            cluster.nodes().kill("c");
+            ChildProcess.patiently("c is down").until(() -> !cluster.nodes().node("a").health().missing().isEmpty());
+        }
+        int httpPort = FreePorts.inARow(1);
         String line = example.replaceAll("(db1|127\\.0\\.0\\.1):7101", cluster.seed())
                 .replace("0.0.0.0", "127.0.0.1")
-                .replace("7180", Integer.toString(FreePorts.inARow(1)))
+                .replace("7180", Integer.toString(httpPort))
                 .replace(" /backups", " .");
         String setting = example.contains("serve")
                 ? "DYNAMO_TRANSPORT_GRPC_PORT=" + FreePorts.inARow(1)
@@ -96,19 +98,35 @@ class HelpExamplesIT {
                 """.formatted(Path.of("deploy").toAbsolutePath(), System.getProperty("java.home"), setting, line);
 
         try (ChildProcess shell = new ChildProcess(directory, List.of("bash", "-c", script))) {
-            var endless = ENDLESS.keySet().stream().filter(start -> example.startsWith("dynamo " + start)).findAny();
-            if (endless.isPresent()) {
-                try {
-                    shell.awaitOutput(ENDLESS.get(endless.get()));
-                } finally {
-                    var _ = shell.stop();
+            Optional<String> sign = ENDLESS.keySet().stream()
+                    .filter(start -> example.startsWith("dynamo " + start))
+                    .findAny()
+                    .map(ENDLESS::get);
+            try {
+                if (sign.isPresent()) {
+                    shell.awaitOutput(sign.get());
+                } else if (example.contains("monitor-backups")) {
+                    new Shell(directory).run("curl -sf --retry 30 --retry-delay 1 --retry-connrefused 127.0.0.1:" + httpPort + "/metrics | grep dynamo_backup");
+                } else if (addsD && !example.contains("plan")) {
+                    joinWhileItWaits(shell, example);
+                } else {
+                    assertThat(shell.exitCode()).as(shell::output).isZero();
                 }
-            } else {
-                assertThat(shell.exitCode()).as(shell::output).isZero();
+            } finally {
+                var _ = shell.stop();
             }
         }
         // A number that goes through jq and back must keep its digits, and only --json quotes it.
         assertThat(example).doesNotContainPattern("dynamo (get|scan) (?!--json).*jq.*dynamo");
+    }
+
+    private void joinWhileItWaits(ChildProcess command, String example) {
+        ChildProcess.patiently("d is expected")
+                .until(() -> cluster.nodes().node("a").admin().members().members().size() == 4);
+        DynamoConfig config = DynamoConfig.empty().with("node.id", "d");
+        try (DynamoNode _ = cluster.join(example.contains("--zone west") ? config.with("node.zone", "west") : config)) {
+            assertThat(command.exitCode()).as(command::output).isZero();
+        }
     }
 
     private void createWhatTheExamplesName() throws IOException {
@@ -118,7 +136,7 @@ class HelpExamplesIT {
         Counters likes = Counters.open(node, "likes");
         likes.add("post-7", 7 - likes.get("post-7"));
         var _ = Counters.open(node, "credits");
-        Map.of("notes", "todo", "photos", "alice", "carts", "alice", "orders", "{alice}1", "presence", "{room-7}ann")
+        Map.of("notes", "todo", "photos", "alice", "carts", "alice", "orders", "{alice}1", "carts-monday", "alice", "presence", "{room-7}ann")
                 .forEach((store, key) ->
                         node.store(store, Codec.utf8(), Reconciler.siblings()).put(key, "here"));
         Backup.of(node).writeTo(directory.resolve("shop.jsonl.gz"));
