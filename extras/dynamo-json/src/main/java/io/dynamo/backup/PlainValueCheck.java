@@ -54,7 +54,7 @@ final class PlainValueCheck {
     IllegalArgumentException refusal(StoreContent content, String store, String target) {
         boolean isClaims = content == StoreContent.CLAIMS;
         return new IllegalArgumentException("store " + target + " holds " + (isClaims ? "claims" : "records")
-                + ", and their readers would fail on the file's plain values, such as that of key "
+                + ", and their readers would fail on the file's other values, such as that of key "
                 + DynamoException.escape(String.valueOf(firstOtherThan(content).get(store))) + ": import them with "
                 + (isClaims ? "Claims.claim" : "Records.putAll") + " in Java, or restore them --into another store."
                 + " If the store should hold plain values, drop it first");

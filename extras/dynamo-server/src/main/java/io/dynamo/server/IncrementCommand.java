@@ -30,8 +30,10 @@ final class IncrementCommand extends DataCommand {
     void run(DynamoClient client, Store<byte[]> store) {
         // Check first, because opening a store for counters declares that it holds them.
         ReadResult<byte[]> read = store.get(key, RequestOptions.needingPrimary());
-        if (content(client, store, read) != StoreContent.DOCUMENTS) {
-            throw new IllegalArgumentException("store " + name + " holds plain values, not counters");
+        refuseClaim(key, read);
+        StoreContent content = content(client, store, read);
+        if (content != StoreContent.DOCUMENTS) {
+            throw new IllegalArgumentException("store " + name + " holds " + (content == StoreContent.CLAIMS ? "claims" : "plain values") + ", not counters");
         }
         long total;
         try {

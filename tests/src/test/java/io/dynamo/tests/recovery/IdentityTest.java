@@ -169,6 +169,10 @@ class IdentityTest {
             cluster.time.run(Duration.ofMinutes(2));
 
             assertThat(cluster.node("a").health().live()).isTrue();
+            var status = cluster.node("a").admin().status().toCompletableFuture();
+            cluster.time.runUntil(status::isDone, Duration.ofSeconds(20));
+            assertThat(status.join().getProblemsList())
+                    .anyMatch(problem -> problem.getAdvice().contains("or this node with theirs"));
             assertThat(identity(cluster)).isEqualTo(old);
             assertThat(contents(cluster, KeySpace.RECORDS)).isEqualTo(records);
 
