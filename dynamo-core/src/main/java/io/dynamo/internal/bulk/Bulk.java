@@ -1,5 +1,6 @@
 package io.dynamo.internal.bulk;
 
+import io.dynamo.api.WriteIdException;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -48,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Attempts.</b> A key is first offered to a batch, and becomes a single operation unless the batch succeeds. An
  * attempt that is rejected as overloaded is repeated for as long as the call lasts. One that gets no quorum or no
- * response is retried once, under the same write id if its outcome is unknown, so that it is applied only once. Any
- * other {@link DynamoException} is final for its key. Retries start before new entries. A <em>patient</em> call
+ * response is retried once, under the same write id if its outcome is unknown, so that it is applied only once. A
+ * put whose id has expired by then starts again. Any other {@link DynamoException} is final for its key. Retries start before new entries. A <em>patient</em> call
  * repeats every transient failure until it stalls, and its tasks keep their write ids themselves.
  *
  * <p><b>Order.</b> A key is <em>open</em> from its first attempt until its final result. The source pauses at a second
@@ -357,8 +358,8 @@ public final class Bulk {
         long collectedNanos = runtime.nanoTime();
         while (!isAbandoned.getAsBoolean() && mayBegin()) {
             long startNanos = runtime.nanoTime();
-            // The stream of a putAll may be endless, so it is not read after a close.
-            if (needsEntry() && !(verb == Verb.PUT_ALL && environment.isClosed())) {
+            // The application's stream may be endless, so it is not read after a close.
+            if (needsEntry() && !((verb == Verb.PUT_ALL || verb == Verb.UPDATE_ALL) && environment.isClosed())) {
                 isSourceExhausted = !source.hasNext();
                 heldEntry = isSourceExhausted ? null : new Attempt(source.next(), options, Stage.FIRST);
             }
@@ -479,6 +480,10 @@ public final class Bulk {
             // the pause, operations that fail at once would quickly use up the whole source.
             Attempt next = limits.isPatient() ? attempt.atStage(Stage.REPEATED) : lastAttempt(attempt, failure);
             queueRetry(next, failure, OperationLimit.RETRY_AFTER);
+        } else if (verb == Verb.PUT_ALL && isLast && failure instanceof WriteIdException) {
+            // The retry has waited here for too long. A new put replaces the first, should that have been applied.
+            failures.put(attempt.key(), failure);
+            retries.add(new Retry(new Attempt(attempt.task(), options, Stage.REPEATED), failure));
         } else {
             giveUp(attempt, failure);
         }
