@@ -90,6 +90,7 @@ public record RequestOptions(
         /** Replaces the values of many keys. */
         PUT_ALL("putAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
         /** Deletes the keys with a prefix. */
+        UPDATE_ALL("updateAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
         DELETE_ALL("deleteAll", "r pr w pw durable"),
         /** Writes with a context. */
         PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires restored"),
@@ -122,7 +123,7 @@ public record RequestOptions(
         private PrimaryNeed primary() {
             return switch (this) {
                 case PUT_ALL, PUT, DELETE, REPLACE, REMOVE -> PrimaryNeed.NONE;
-                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, DELETE_ALL, UPDATE, CLAIM, OWNER, RELEASE ->
+                case GET, KEYS, SCAN, WATCH_GROUP, GET_ALL, UPDATE_ALL, DELETE_ALL, UPDATE, CLAIM, OWNER, RELEASE ->
                     PrimaryNeed.BY_DEFAULT;
             };
         }

@@ -1,5 +1,7 @@
 package io.dynamo.internal.bulk;
 
+import io.dynamo.api.ValueException;
+import java.util.concurrent.atomic.AtomicLong;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
@@ -43,7 +45,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs one {@code getAll} or {@code putAll}: turns its keys into tasks for a {@link Bulk}, drives that to its end, and
+ * Runs one {@code getAll}, {@code putAll} or {@code updateAll}: turns its keys into tasks for a {@link Bulk}, drives that to its end, and
  * converts the report into the caller's result.
  *
  * <p>Each task describes two ways to handle its key: joining a batch (one request for many keys), which is preferred,
@@ -144,8 +146,49 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
         return report.successes();
     }
 
+    /** Prepares an {@code updateAll}. Its result counts the keys that have a value. */
+    public static BulkCall<Long> updateAll(
+            StoreWriter<Document> writer,
+            Stream<String> keys,
+            BiFunction<String, Document, Document> change,
+            Option... options) {
+        AtomicLong missing = new AtomicLong();
+        Iterator<Task> tasks = lazily(
+                keys,
+                key -> Task.unbatched(
+                        Objects.requireNonNull(key, "key"),
+                        given -> writer.update(key, found -> found.map(old -> applyOrFail(change, key, old)), given)
+                                .start()
+                                .thenAccept(changed -> missing.addAndGet(changed.isEmpty() ? 1 : 0))
+                                .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof ChangeFailure thrown
+                                        ? failKey(writer.store, key, "the function has failed on the value of", thrown.failure)
+                                        : CompletableFuture.failedFuture(failure))));
+        Bulk bulk = bulk(writer.store, Verb.UPDATE_ALL, options, tasks, () -> {});
+        return new BulkCall<>(bulk, report -> writeResult(Verb.UPDATE_ALL, report) - missing.get(), BulkCall::incomplete);
+    }
+
+    /** Carries an exception of an {@code updateAll}'s function. If it ended the call, nobody would know which keys are done. */
+    private static final class ChangeFailure extends RuntimeException {
+        final RuntimeException failure;
+
+        ChangeFailure(RuntimeException failure) {
+            super(failure);
+            this.failure = failure;
+        }
+    }
+
+    private static Document applyOrFail(BiFunction<String, Document, Document> change, String key, Document old) {
+        try {
+            return change.apply(key, old);
+        } catch (ValueException | LimitExceededException ofThisKey) {
+            throw ofThisKey;
+        } catch (RuntimeException e) {
+            throw new ChangeFailure(e);
+        }
+    }
+
     /** Prepares a {@code putAll} that writes each entry as the update that {@code toChange} returns for it. */
-    public static <V> BulkCall<Long> updateAll(
+    public static <V> BulkCall<Long> putAllDocuments(
             StoreWriter<Document> writer,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
@@ -181,9 +224,12 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
         if (!(failure instanceof IllegalStateException)) {
             return CompletableFuture.failedFuture(failure);
         }
+        return failKey(store, key, "the class of store " + store.name() + " cannot replace the value of", failure);
+    }
+
+    private static <R> CompletionStage<R> failKey(StoreHandle<?> store, String key, String problem, Throwable cause) {
         return store.read(key).start().thenApply(read -> {
-            throw ((TypedReadResult<?>) read)
-                    .valueException("the class of store " + store.name() + " cannot replace the value of", failure);
+            throw ((TypedReadResult<?>) read).valueException(problem, cause);
         });
     }
 
@@ -193,9 +239,22 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, Task> toTask) {
-        // Not Stream.map, whose iterator would convert all entries of a flatMap at once.
-        var given = entries.iterator();
-        Iterator<Task> source = new Iterator<>() {
+        Iterator<Task> source = lazily(entries, entry -> {
+            String key = Objects.requireNonNull(Objects.requireNonNull(entry, "entries").getKey(), "key");
+            try {
+                return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
+            } catch (LimitExceededException tooLarge) {
+                return Task.unbatched(key, unused -> CompletableFuture.failedFuture(tooLarge));
+            }
+        });
+        Bulk bulk = bulk(store, Verb.PUT_ALL, options, source, batches::flush);
+        return new BulkCall<>(bulk, report -> writeResult(Verb.PUT_ALL, report), BulkCall::incomplete);
+    }
+
+    /** Unlike the iterator of {@code Stream.map}, this does not convert all elements of a {@code flatMap} at once. */
+    private static <T> Iterator<Task> lazily(Stream<T> elements, Function<T, Task> toTask) {
+        Iterator<T> given = elements.iterator();
+        return new Iterator<>() {
             @Override
             public boolean hasNext() {
                 return given.hasNext();
@@ -203,26 +262,18 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
 
             @Override
             public Task next() {
-                var entry = Objects.requireNonNull(given.next(), "entries");
-                String key = Objects.requireNonNull(entry.getKey(), "key");
-                try {
-                    return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
-                } catch (LimitExceededException tooLarge) {
-                    return Task.unbatched(key, unused -> CompletableFuture.failedFuture(tooLarge));
-                }
+                return toTask.apply(given.next());
             }
         };
-        Bulk bulk = bulk(store, Verb.PUT_ALL, options, source, batches::flush);
-        return new BulkCall<>(bulk, BulkCall::writeResult, BulkCall::incomplete);
     }
 
-    private static long writeResult(Report report) {
+    private static long writeResult(Verb verb, Report report) {
         if (report.endedEarly()) {
             throw incomplete(report);
         }
         if (!report.failures().isEmpty()) {
             DynamoException first = report.failures().values().iterator().next();
-            String message = "putAll failed for " + report.failures().size() + " of its keys (the first: "
+            String message = verb + " failed for " + report.failures().size() + " of its keys (the first: "
                     + first.getMessage() + ")";
             throw incomplete(report, new UnavailableException(message, first.outcome(), null, first));
         }

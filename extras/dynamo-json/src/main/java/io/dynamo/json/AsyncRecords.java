@@ -1,5 +1,6 @@
 package io.dynamo.json;
 
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
@@ -26,12 +27,14 @@ import java.util.stream.Stream;
  */
 public final class AsyncRecords<R extends Record> {
     private final AsyncStore<Document> store;
+    private final StoreWriter<Document> writer;
     private final TypedStore<Document> lenient;
     private final RecordMapper<R> mapper;
     private final Calls calls;
 
-    AsyncRecords(Store<Document> store, TypedStore<Document> lenient, RecordMapper<R> mapper, Calls calls) {
+    AsyncRecords(TypedStore<Document> store, TypedStore<Document> lenient, RecordMapper<R> mapper, Calls calls) {
         this.store = store.async();
+        this.writer = store.writer();
         this.lenient = lenient;
         this.mapper = mapper;
         this.calls = calls;
@@ -86,7 +89,20 @@ public final class AsyncRecords<R extends Record> {
             Stream<? extends Map.Entry<String, ? extends R>> entries, Option... options) {
         Objects.requireNonNull(entries, "entries");
         Option all = RequestOptions.needingPrimary(options);
-        return () -> BulkCall.<R>updateAll(lenient.writer(), entries, mapper::put, all);
+        return () -> BulkCall.<R>putAllDocuments(lenient.writer(), entries, mapper::put, all);
+    }
+
+    /** Changes many records; see {@link Records#updateAll}, and {@link AsyncStore#putAll} for cancellation. */
+    public CompletionStage<Long> updateAll(Stream<String> keys, UnaryOperator<R> change, Option... options) {
+        return calls.start("updateAll", () -> BulkCall.start(prepareUpdateAll(keys, change, options)));
+    }
+
+    Supplier<BulkCall<Long>> prepareUpdateAll(Stream<String> keys, UnaryOperator<R> change, Option... options) {
+        Objects.requireNonNull(keys, "keys");
+        Objects.requireNonNull(change, "change");
+        Option all = RequestOptions.needingPrimary(options);
+        return () -> BulkCall.updateAll(
+                writer, keys, (key, stored) -> mapper.update(key, change).apply(stored), all);
     }
 
     /** Deletes a record; see {@link Records#delete}. */

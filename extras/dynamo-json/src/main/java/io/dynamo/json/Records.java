@@ -243,6 +243,28 @@ public final class Records<R extends Record> {
     }
 
     /**
+     * Updates many records as fast as the cluster accepts it, for example to migrate them. Each key is updated as by
+     * {@link #updateIfPresent}, exactly once for each time that the stream has it. Unlike a scan followed by
+     * {@link #putAll}, this overwrites no concurrent update. It is not atomic; see {@link Store#putAll} for throttling and
+     * for when the call gives up.
+     *
+     * <pre>{@code
+     * players.updateAll(players.scan("").map(Map.Entry::getKey), p -> new Player(p.name(), p.coins() + 5, p.badges()));
+     * }</pre>
+     *
+     * @param keys the keys; the stream is consumed lazily on the calling thread, and is not closed
+     * @param change computes a new record. It runs on several threads at once, and may run again for a key. If it throws,
+     *     that key fails with a {@link ValueException}, whose cause has the type and the stack trace of the exception
+     * @return the number of records that existed, and were updated
+     * @throws io.dynamo.api.BulkWriteException if a key has failed, or the calling thread is interrupted. A failed key does
+     *     not stop the others. If its outcome is {@code NOT_APPLIED}, update it again. If it is {@code UNKNOWN}, read it first
+     */
+    public long updateAll(Stream<String> keys, UnaryOperator<R> change, Option... options) {
+        return calls.block(
+                "updateAll", () -> async().prepareUpdateAll(keys, change, options).get().block());
+    }
+
+    /**
      * Deletes a record. The delete wins over a concurrent update, and over an earlier put, unless that call has found no
      * record and created one. To empty a record but keep concurrent additions, clear its collections in an {@link #update}.
      *

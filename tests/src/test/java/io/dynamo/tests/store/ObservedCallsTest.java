@@ -153,6 +153,9 @@ class ObservedCallsTest {
             Object[] arguments = Arrays.stream(method.getParameterTypes())
                     .map(parameter -> parameter == Context.class ? context : argument(parameter, value))
                     .toArray();
+            if (method.getName().equals("updateAll")) {
+                arguments[0] = Stream.of(KEY, "other");
+            }
             Observation caller = Observation.start("caller", registry);
             Object result;
             try (var scope = caller.openScope()) {
