@@ -49,6 +49,8 @@ class HelpExamplesIT {
             "watch likes", "7",
             "watch presence", "here");
 
+    private static final DynamoConfig ZONE = DynamoConfig.empty().with("node.zone", "west");
+
     private CommandLineCluster cluster;
 
     @TempDir
@@ -76,7 +78,7 @@ class HelpExamplesIT {
     void example_works(String example) throws IOException {
         // The node d is a member, unless the example adds it.
         boolean addsD = example.matches("dynamo (plan )?(add|replace) .*");
-        cluster = CommandLineCluster.open(addsD ? 3 : example.contains("quorum") ? 5 : 4, DynamoConfig.empty());
+        cluster = CommandLineCluster.open(addsD ? 3 : example.contains("quorum") ? 5 : 4, ZONE);
         createWhatTheExamplesName();
         if (example.contains("remove c")) {
             cluster.nodes().kill("c");
@@ -108,7 +110,7 @@ class HelpExamplesIT {
                 } else if (example.contains("monitor-backups")) {
                     new Shell(directory).run("curl -sf --retry 30 --retry-delay 1 --retry-connrefused 127.0.0.1:" + httpPort + "/metrics | grep dynamo_backup");
                 } else if (addsD && !example.contains("plan")) {
-                    joinWhileItWaits(shell, example);
+                    joinWhileItWaits(shell);
                 } else {
                     assertThat(shell.exitCode()).as(shell::output).isZero();
                 }
@@ -120,11 +122,11 @@ class HelpExamplesIT {
         assertThat(example).doesNotContainPattern("dynamo (get|scan) (?!--json).*jq.*dynamo");
     }
 
-    private void joinWhileItWaits(ChildProcess command, String example) {
+    private void joinWhileItWaits(ChildProcess command) {
         ChildProcess.patiently("d is expected")
-                .until(() -> cluster.nodes().node("a").admin().members().members().size() == 4);
-        DynamoConfig config = DynamoConfig.empty().with("node.id", "d");
-        try (DynamoNode _ = cluster.join(example.contains("--zone west") ? config.with("node.zone", "west") : config)) {
+                .until(() -> command.output().contains("waiting until d has started")
+                        || cluster.nodes().node("a").admin().members().members().size() == 4);
+        try (DynamoNode _ = cluster.join(ZONE.with("node.id", "d"))) {
             assertThat(command.exitCode()).as(command::output).isZero();
         }
     }
