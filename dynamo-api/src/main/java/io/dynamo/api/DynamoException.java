@@ -1,12 +1,12 @@
 package io.dynamo.api;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,9 @@ public abstract sealed class DynamoException extends RuntimeException
 
     /** Lists problems, each on a line of its own. */
     DynamoException(String title, List<String> problems) {
-        super(Stream.concat(Stream.of(title), problems.stream()).collect(Collectors.joining("\n  ")), /* cause= */ null);
+        super(
+                Stream.concat(Stream.of(title), problems.stream()).collect(Collectors.joining("\n  ")),
+                /* cause= */ null);
         this.outcome = Outcome.NOT_APPLIED;
         this.writeId = null;
     }

@@ -89,8 +89,9 @@ public record RequestOptions(
         GET_ALL("getAll", "r pr askAll"),
         /** Replaces the values of many keys. */
         PUT_ALL("putAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
-        /** Deletes the keys with a prefix. */
+        /** Updates many keys. */
         UPDATE_ALL("updateAll", "r pr askAll w pw durable expiresAfter expiresAt neverExpires"),
+        /** Deletes the keys with a prefix. */
         DELETE_ALL("deleteAll", "r pr w pw durable"),
         /** Writes with a context. */
         PUT("put", "w pw durable writeId retryOf trace expiresAfter expiresAt neverExpires restored"),

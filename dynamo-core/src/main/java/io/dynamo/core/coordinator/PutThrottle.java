@@ -52,6 +52,7 @@ public final class PutThrottle {
 
     /** Returns whether puts are being throttled. */
     boolean isActive() {
-        return engine.remainingTombstoneCapacity() != Long.MAX_VALUE || engine.remainingWriteIdCapacity() != Long.MAX_VALUE;
+        return engine.remainingTombstoneCapacity() != Long.MAX_VALUE
+                || engine.remainingWriteIdCapacity() != Long.MAX_VALUE;
     }
 }

@@ -1,6 +1,5 @@
 package io.dynamo.core.datadir;
 
-import java.util.concurrent.ConcurrentSkipListSet;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
@@ -18,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;

@@ -1,9 +1,9 @@
 package io.dynamo.core.embedded;
 
-import io.dynamo.api.DynamoException;
 import static io.dynamo.core.versioning.ContextTokens.scope;
 
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Outcome;
@@ -299,7 +299,8 @@ final class NodeByteStore implements ByteStore {
     @Override
     public CompletableFuture<GroupChanges> awaitGroup(String prefix, int rank, long cursor, long nanos) {
         if (KeyGroups.of(encodeKey(prefix)) == null) {
-            throw new IllegalArgumentException("prefix '" + DynamoException.escape(prefix) + "' must begin with a group, such as {room-7}");
+            throw new IllegalArgumentException(
+                    "prefix '" + DynamoException.escape(prefix) + "' must begin with a group, such as {room-7}");
         }
         sessions.checkSupported(store);
         String scope = scope(store, services.stores().generation(store));

@@ -44,7 +44,10 @@ final class DirectoryUpgrade {
     /** Upgrades the directory of a cluster's only member, before it starts. */
     static CompletableFuture<Void> raiseIfAlone(StorageEngine engine, NodeSettings settings, byte[] directory) {
         return NodeIdentity.isOutdated(engine)
-                        && StoredClusterState.read(new MetaStore(engine)).currentIds().size() == 1
+                        && StoredClusterState.read(new MetaStore(engine))
+                                        .currentIds()
+                                        .size()
+                                == 1
                 ? raise(engine, settings, directory)
                 : CompletableFuture.completedFuture(null);
     }
@@ -54,7 +57,8 @@ final class DirectoryUpgrade {
         if (isClosed.getAsBoolean() || !services.storage().awaitsUpgrade()) {
             return;
         }
-        List<Peer> others = members.get().stream().filter(peer -> !peer.isSelf()).toList();
+        List<Peer> others =
+                members.get().stream().filter(peer -> !peer.isSelf()).toList();
         if (others.isEmpty() || others.stream().anyMatch(Peer::isLinked)) {
             services.runtime().executeBlocking(this::raiseNow);
         } else {
@@ -63,12 +67,18 @@ final class DirectoryUpgrade {
     }
 
     private void raiseNow() {
-        var _ = Failures.attempt(() -> raise(services.engine(), services.settings(), services.incarnations().directory()))
+        var _ = Failures.attempt(() -> raise(
+                        services.engine(),
+                        services.settings(),
+                        services.incarnations().directory()))
                 .whenComplete((_, failure) -> {
                     if (failure == null) {
                         services.storage().markUpgraded();
                     } else {
-                        LOG.warn("node {}: cannot upgrade its data directory: {}", services.id(), Failures.unwrap(failure).getMessage());
+                        LOG.warn(
+                                "node {}: cannot upgrade its data directory: {}",
+                                services.id(),
+                                Failures.unwrap(failure).getMessage());
                         services.runtime().schedule(RETRY_NANOS, this::raiseWhenJoined);
                     }
                 });

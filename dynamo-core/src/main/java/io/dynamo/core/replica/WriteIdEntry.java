@@ -1,7 +1,7 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.core.ring.StoredKey;
 import io.dynamo.api.WriteId;
+import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.Actor;
 import io.dynamo.core.versioning.Dot;
 import java.lang.invoke.MethodHandles;

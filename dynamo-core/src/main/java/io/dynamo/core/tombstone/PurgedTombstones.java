@@ -1,7 +1,5 @@
 package io.dynamo.core.tombstone;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.datadir.MetaStore;
 import io.dynamo.core.merkle.Digest;
@@ -10,8 +8,9 @@ import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.PerPartition;
 import io.dynamo.core.versioning.VersionSet;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

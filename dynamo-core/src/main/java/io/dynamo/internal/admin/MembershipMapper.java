@@ -201,6 +201,7 @@ public final class MembershipMapper {
 
     /** Returns whether a member that has answered knows that an application has opened a store for claims. */
     public static boolean isClaimStore(ClusterStatus status, String name) {
-        return status.getNodesList().stream().anyMatch(node -> node.getClaimStoresList().contains(name));
+        return status.getNodesList().stream()
+                .anyMatch(node -> node.getClaimStoresList().contains(name));
     }
 }

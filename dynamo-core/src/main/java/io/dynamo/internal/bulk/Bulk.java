@@ -1,6 +1,5 @@
 package io.dynamo.internal.bulk;
 
-import io.dynamo.api.WriteIdException;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
@@ -9,6 +8,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.WriteIdException;
 import io.dynamo.internal.operation.AcceptedCall;
 import io.dynamo.internal.operation.BatchWindow;
 import io.dynamo.internal.operation.Environment;

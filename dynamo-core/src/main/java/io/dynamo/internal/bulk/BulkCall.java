@@ -1,7 +1,5 @@
 package io.dynamo.internal.bulk;
 
-import io.dynamo.api.ValueException;
-import java.util.concurrent.atomic.AtomicLong;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
@@ -13,6 +11,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.Bulk.Report;
 import io.dynamo.internal.bulk.Bulk.Task;
@@ -37,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -160,11 +160,17 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
                         given -> writer.update(key, found -> found.map(old -> applyOrFail(change, key, old)), given)
                                 .start()
                                 .thenAccept(changed -> missing.addAndGet(changed.isEmpty() ? 1 : 0))
-                                .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof ChangeFailure thrown
-                                        ? failKey(writer.store, key, "the function has failed on the value of", thrown.failure)
-                                        : CompletableFuture.failedFuture(failure))));
+                                .exceptionallyCompose(
+                                        failure -> Failures.unwrap(failure) instanceof ChangeFailure thrown
+                                                ? failKey(
+                                                        writer.store,
+                                                        key,
+                                                        "the function has failed on the value of",
+                                                        thrown.failure)
+                                                : CompletableFuture.failedFuture(failure))));
         Bulk bulk = bulk(writer.store, Verb.UPDATE_ALL, options, tasks, () -> {});
-        return new BulkCall<>(bulk, report -> writeResult(Verb.UPDATE_ALL, report) - missing.get(), BulkCall::incomplete);
+        return new BulkCall<>(
+                bulk, report -> writeResult(Verb.UPDATE_ALL, report) - missing.get(), BulkCall::incomplete);
     }
 
     /** Carries an exception of an {@code updateAll}'s function. If it ended the call, nobody would know which keys are done. */
@@ -240,7 +246,8 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, Task> toTask) {
         Iterator<Task> source = lazily(entries, entry -> {
-            String key = Objects.requireNonNull(Objects.requireNonNull(entry, "entries").getKey(), "key");
+            String key = Objects.requireNonNull(
+                    Objects.requireNonNull(entry, "entries").getKey(), "key");
             try {
                 return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
             } catch (LimitExceededException tooLarge) {

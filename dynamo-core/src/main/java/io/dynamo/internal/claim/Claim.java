@@ -1,7 +1,7 @@
 package io.dynamo.internal.claim;
 
-import java.util.Optional;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The value on which the claimants of a key agree.

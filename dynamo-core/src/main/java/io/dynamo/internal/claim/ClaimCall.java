@@ -1,22 +1,19 @@
 package io.dynamo.internal.claim;
 
-import java.util.Objects;
-import java.util.function.BooleanSupplier;
-import io.dynamo.api.RequestOptions.Verb;
-import io.dynamo.api.RequestOptions;
-import io.dynamo.internal.update.StoreWriter;
-import io.dynamo.internal.update.QueuedOperation;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.QuorumException;
+import io.dynamo.api.RequestOptions;
+import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
-import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.update.QueuedOperation;
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Sibling;
 import io.dynamo.spi.internal.ByteStore.Siblings;
@@ -24,10 +21,12 @@ import io.dynamo.spi.internal.ByteStore.TimedRead;
 import io.dynamo.spi.internal.ByteStore.Write;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +96,11 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
 
     /** {@code changeAt} derives the change from the time of the first read. */
     ClaimCall(
-            StoreWriter<?> writer, Verb verb, String key, RequestOptions options, Function<TimedRead, Change> changeAt) {
+            StoreWriter<?> writer,
+            Verb verb,
+            String key,
+            RequestOptions options,
+            Function<TimedRead, Change> changeAt) {
         super(writer, verb, key, options);
         this.changeAt = changeAt;
         this.arrivedNanos = nanoTime();
@@ -114,12 +117,11 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
     /** Once {@code isAbandoned} is true, the call proposes no change. It still ends its ballot, so that nobody waits. */
     CompletionStage<Optional<String>> start(BooleanSupplier isAbandoned) {
         this.isAbandoned = isAbandoned;
-        return start(() -> inTurn(this::begin), environment.runtime.callbacks())
-                .exceptionallyCompose(thrown -> {
-                    Throwable failure = Failures.unwrap(thrown);
-                    return CompletableFuture.failedFuture(
-                            failure instanceof DynamoException known ? explained(known) : failure);
-                });
+        return start(() -> inTurn(this::begin), environment.runtime.callbacks()).exceptionallyCompose(thrown -> {
+            Throwable failure = Failures.unwrap(thrown);
+            return CompletableFuture.failedFuture(
+                    failure instanceof DynamoException known ? explained(known) : failure);
+        });
     }
 
     private Step<Optional<String>> begin() {
@@ -246,8 +248,7 @@ final class ClaimCall extends QueuedOperation<Optional<String>> {
     /** Concurrent promises may fill the key with siblings. The next write that has read them replaces them. */
     private Step<Optional<String>> afterFailedWrite(DynamoException failure) {
         ballot = null;
-        if (!(failure instanceof LimitExceededException)
-                || leftNanos() < timeoutNanos / PATIENCE_DIVISOR) {
+        if (!(failure instanceof LimitExceededException) || leftNanos() < timeoutNanos / PATIENCE_DIVISOR) {
             throw failure;
         }
         return pause();

@@ -1,32 +1,29 @@
 package io.dynamo.internal.claim;
 
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.Future;
-import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.api.AsyncClaims;
 import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
-import io.dynamo.api.Reconciler;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.internal.claim.ClaimCall.Change;
 import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
-import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.spi.internal.ByteStore.TimedRead;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +176,9 @@ public final class StoreClaims implements Claims {
         @Override
         public CompletionStage<Void> release(String key, String owner, Option... options) {
             requireArguments(key, owner, options);
-            return start("release", () -> releasing(key, owner, options).start(() -> false).thenAccept(_ -> {}));
+            return start(
+                    "release",
+                    () -> releasing(key, owner, options).start(() -> false).thenAccept(_ -> {}));
         }
 
         private <R> CompletionStage<R> start(String method, Supplier<CompletionStage<R>> call) {

@@ -1,6 +1,5 @@
 package io.dynamo.core.replica;
 
-import io.dynamo.core.datadir.MetaKey;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.cart.AddWinsCart;
 import io.dynamo.api.document.Document;
+import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.ring.ClusterState;
 import io.dynamo.core.ring.ClusterStateCodec;
 import io.dynamo.core.ring.StoredKey;
@@ -189,7 +189,9 @@ class FrozenEncodingsTest {
 
         WriteIdEntry entry = WriteIdEntry.decode(HexFormat.of().parseHex(line[2]));
 
-        assertThat(WriteIdEntry.key(5, new WriteId(MILLIS, 42), "carts")).asHexString().isEqualToIgnoringCase(line[1]);
+        assertThat(WriteIdEntry.key(5, new WriteId(MILLIS, 42), "carts"))
+                .asHexString()
+                .isEqualToIgnoringCase(line[1]);
         assertThat(entry.dot()).isEqualTo(new Dot(new Actor(1, 2, 3), 5));
         assertThat(entry.keyHash()).containsExactly('k');
     }

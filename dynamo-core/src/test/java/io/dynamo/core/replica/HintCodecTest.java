@@ -49,7 +49,8 @@ class HintCodecTest {
 
         Golden.check(
                 "write-id",
-                new WriteBatch().put(KeySpace.WRITE_IDS, key, WriteIdEntry.of(DOT, KEY).encode()));
+                new WriteBatch()
+                        .put(KeySpace.WRITE_IDS, key, WriteIdEntry.of(DOT, KEY).encode()));
     }
 
     @Test

@@ -227,7 +227,8 @@ final class NativeDatabase {
         Properties notInTheJavaApi = new Properties();
         // Each log file names its predecessor, so RocksDB refuses to open if one is missing in the middle.
         notInTheJavaApi.setProperty("track_and_verify_wals", "true");
-        // A manifest names the first and last key of each file, even a deleted one. So each change starts a new manifest.
+        // A manifest names the first and last key of each file, even a deleted one. So each change starts a new
+        // manifest.
         // The Java API cannot turn this on only for an erasure.
         notInTheJavaApi.setProperty("max_manifest_file_size", "1");
         notInTheJavaApi.setProperty("max_manifest_space_amp_pct", "0");

@@ -1,7 +1,5 @@
 package io.dynamo.storage.rocksdb;
 
-import java.util.stream.Collectors;
-import java.util.Collections;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -10,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -212,7 +212,8 @@ final class Reclaimer {
             }
             blobs.collect(options, tableBytes(KeySpace.RECORDS));
         }
-        // A new manifest begins with the files from before its first change, so it takes one more change to forget them.
+        // A new manifest begins with the files from before its first change, so it takes one more change to forget
+        // them.
         db.compactRange(database.handle(KeySpace.META), /* begin= */ null, /* end= */ null, options);
         // An old blob file that is still live has no garbage. A scan may keep the others.
         Set<Path> live = liveFiles();

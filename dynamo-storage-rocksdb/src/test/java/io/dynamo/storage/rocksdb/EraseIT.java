@@ -1,6 +1,5 @@
 package io.dynamo.storage.rocksdb;
 
-import java.util.stream.IntStream;
 import static io.dynamo.storage.rocksdb.Engines.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -124,7 +124,8 @@ class EraseIT {
             }
             try (StorageEngine.Scan _ = engine.scan(KeySpace.RECORDS, new byte[0], /* to= */ null)) {
                 erased.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
-                assertThat(erased.isDone() ? filesWith(deleted) : List.<Path>of()).isEmpty();
+                assertThat(erased.isDone() ? filesWith(deleted) : List.<Path>of())
+                        .isEmpty();
             }
 
             assertThat(erased).succeedsWithin(LIMIT).isNull();

@@ -1,19 +1,19 @@
 package io.dynamo.storage.rocksdb;
 
-import io.dynamo.spi.StorageException;
-import org.junit.jupiter.api.Test;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,6 +1,5 @@
 package io.dynamo.transport.grpc;
 
-import java.util.concurrent.CompletableFuture;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.dynamo.api.admin.StoreMode;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -199,8 +199,14 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
         if (missing != null && !isMember(names)) {
             throw denial(names, missing);
         }
-        if (request instanceof OpenRequest open && (open.getForDocuments() || open.getForClaims()) && !mayWrite && !isMember(names)) {
-            return check(names, method, open.toBuilder().clearForDocuments().clearForClaims().build());
+        if (request instanceof OpenRequest open
+                && (open.getForDocuments() || open.getForClaims())
+                && !mayWrite
+                && !isMember(names)) {
+            return check(
+                    names,
+                    method,
+                    open.toBuilder().clearForDocuments().clearForClaims().build());
         }
         // The mode says how a store handles concurrent writes. The first request that names one fixes it forever, so
         // the mode is removed if the store has none yet (UNDECIDED) and the caller is a client that may not write.

@@ -1,13 +1,13 @@
 package io.dynamo.transport.grpc;
 
-import org.jspecify.annotations.Nullable;
-import io.grpc.Status;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Starts a gRPC call later, and keeps its events in order until then. gRPC reports one event at a time. */
 final class DelayedCall<Q> extends ServerCall.Listener<Q> {
@@ -17,9 +17,11 @@ final class DelayedCall<Q> extends ServerCall.Listener<Q> {
     /** Completes when the call has started, and has handled all events so far. */
     private CompletableFuture<ServerCall.Listener<Q>> handled;
 
-    <A> DelayedCall(CompletableFuture<Void> ready, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    <A> DelayedCall(
+            CompletableFuture<Void> ready, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         this.call = call;
-        this.handled = ready.thenApplyAsync(_ -> next.startCall(call, headers), context.fixedContextExecutor(Runnable::run))
+        this.handled = ready.thenApplyAsync(
+                        _ -> next.startCall(call, headers), context.fixedContextExecutor(Runnable::run))
                 .whenComplete(this::closeAfterFailure);
     }
 
@@ -35,9 +37,10 @@ final class DelayedCall<Q> extends ServerCall.Listener<Q> {
             event.accept(handled.join());
         } else {
             handled = handled.thenApply(listener -> {
-                context.run(() -> event.accept(listener));
-                return listener;
-            }).whenComplete(this::closeAfterFailure);
+                        context.run(() -> event.accept(listener));
+                        return listener;
+                    })
+                    .whenComplete(this::closeAfterFailure);
         }
     }
 

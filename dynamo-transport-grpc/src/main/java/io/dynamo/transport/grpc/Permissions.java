@@ -1,7 +1,5 @@
 package io.dynamo.transport.grpc;
 
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletableFuture;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.PluginConfig;
 import java.util.EnumMap;
@@ -12,6 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

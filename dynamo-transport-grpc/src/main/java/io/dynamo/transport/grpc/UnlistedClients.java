@@ -1,8 +1,5 @@
 package io.dynamo.transport.grpc;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletableFuture;
 import io.dynamo.api.DynamoConfig.Setting;
 import io.dynamo.spi.PluginConfig;
 import io.dynamo.transport.grpc.Permissions.Permission;
@@ -11,11 +8,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the permissions of a client from a source of settings that cannot list its names. The source may block, so it is

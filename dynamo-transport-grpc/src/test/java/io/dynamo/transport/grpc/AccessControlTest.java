@@ -134,7 +134,8 @@ class AccessControlTest {
     void unlistedClient_thatTheSourceHasMissed_isLookedUpAgain() {
         Map<String, Setting> source = new HashMap<>();
         AtomicLong clock = new AtomicLong();
-        UnlistedClients clients = new UnlistedClients(key -> Optional.ofNullable(source.get(key)), clock::get, Runnable::run);
+        UnlistedClients clients =
+                new UnlistedClients(key -> Optional.ofNullable(source.get(key)), clock::get, Runnable::run);
         assertThat(clients.grantedTo("reports")).isEmpty();
 
         source.put("access.reports.read", new Setting("orders", "a test"));

@@ -100,8 +100,8 @@ public final class Backup {
      */
     public Backup prefix(String prefix) {
         if (!this.prefix.isEmpty() && !this.prefix.equals(prefix)) {
-            throw new IllegalStateException(DynamoException.escape("prefix = " + prefix + "; this backup already has the prefix " + this.prefix
-                    + ": call Backup.of once for each prefix"));
+            throw new IllegalStateException(DynamoException.escape("prefix = " + prefix
+                    + "; this backup already has the prefix " + this.prefix + ": call Backup.of once for each prefix"));
         }
         this.prefix = Prefixes.check(prefix);
         return this;

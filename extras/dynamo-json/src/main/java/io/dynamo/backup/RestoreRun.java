@@ -29,13 +29,11 @@ import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.Hashes;
 import io.dynamo.spi.internal.RestoreLimits;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -259,7 +257,8 @@ final class RestoreRun {
                 throw new IllegalArgumentException("store = " + store + "; the backup has: " + reader.stores.keySet());
             }
             if (key != null && total == 0) {
-                throw new IllegalArgumentException("key = " + DynamoException.escape(key) + "; the backup has no such key in store " + store);
+                throw new IllegalArgumentException(
+                        "key = " + DynamoException.escape(key) + "; the backup has no such key in store " + store);
             }
             reader.stores.keySet().removeIf(name -> store != null && !store.equals(name));
             refuseUnreadableValues(plainValues);
@@ -301,8 +300,7 @@ final class RestoreRun {
         }
         while (true) {
             try {
-                StoreContent result = StoreContent.of(
-                        SavedKey.open(dynamo, name, StoreMode.SIBLINGS), () -> declared);
+                StoreContent result = StoreContent.of(SavedKey.open(dynamo, name, StoreMode.SIBLINGS), () -> declared);
                 pace.recordSuccess();
                 return result;
             } catch (LimitExceededException e) { // the first entries are too large for this client

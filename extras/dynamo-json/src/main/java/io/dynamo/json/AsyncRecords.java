@@ -1,15 +1,14 @@
 package io.dynamo.json;
 
-import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions;
-import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.bulk.BulkCall;
 import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.TypedStore;
+import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.json.internal.mapping.RecordMapper;
 import java.util.Collection;
 import java.util.List;

@@ -261,7 +261,8 @@ public final class Records<R extends Record> {
      */
     public long updateAll(Stream<String> keys, UnaryOperator<R> change, Option... options) {
         return calls.block(
-                "updateAll", () -> async().prepareUpdateAll(keys, change, options).get().block());
+                "updateAll",
+                () -> async().prepareUpdateAll(keys, change, options).get().block());
     }
 
     /**

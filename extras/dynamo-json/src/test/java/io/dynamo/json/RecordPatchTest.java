@@ -1,7 +1,5 @@
 package io.dynamo.json;
 
-import io.dynamo.api.WriteId;
-import java.util.function.Function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -10,6 +8,7 @@ import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.mapping.JsonNumbers;
 import io.dynamo.json.internal.mapping.RecordPatch;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -230,9 +230,10 @@ class RecordPatchTest {
         record User(Map<String, Device> devices) {}
         Records<User> users = Records.open(cluster.node("a"), "users", new User(Map.of()));
         Store<Document> raw = cluster.node("a").store("users", Document.CODEC, Document.RECONCILER);
-        Function<String, Document> patched = json -> RecordPatch.parse(json.replace('\'', '"').getBytes(UTF_8), true)
-                .apply(raw, "users", "k")
-                .orElseThrow();
+        Function<String, Document> patched =
+                json -> RecordPatch.parse(json.replace('\'', '"').getBytes(UTF_8), true)
+                        .apply(raw, "users", "k")
+                        .orElseThrow();
         users.put("k", new User(Map.of()));
         Document added = patched.apply("{'devices':{'d':{'name':'old','uses':5}}}");
         WriteId id = new WriteId(System.currentTimeMillis(), 1);

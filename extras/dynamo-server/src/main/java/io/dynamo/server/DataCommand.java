@@ -8,7 +8,6 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
-import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.claim.StoreClaims;
 import io.dynamo.internal.store.StoreContent;
 import io.dynamo.internal.store.Stores;

@@ -1,6 +1,5 @@
 package io.dynamo.server;
 
-import io.dynamo.internal.store.StoreContent;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.ReadResult;
@@ -8,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.json.Counters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -33,7 +33,8 @@ final class IncrementCommand extends DataCommand {
         refuseClaim(key, read);
         StoreContent content = content(client, store, read);
         if (content != StoreContent.DOCUMENTS) {
-            throw new IllegalArgumentException("store " + name + " holds " + (content == StoreContent.CLAIMS ? "claims" : "plain values") + ", not counters");
+            throw new IllegalArgumentException("store " + name + " holds "
+                    + (content == StoreContent.CLAIMS ? "claims" : "plain values") + ", not counters");
         }
         long total;
         try {

@@ -1,12 +1,12 @@
 package io.dynamo.server;
 
-import java.util.Optional;
-import java.time.Instant;
 import io.dynamo.api.ReadResult;
 import io.dynamo.json.internal.mapping.JsonNumbers;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Formats a key with its values and expiry as one line of JSON, for the option {@code --json}. */

@@ -1,18 +1,18 @@
 package io.dynamo.server;
 
-import io.dynamo.json.internal.mapping.ZeroSums;
-import io.dynamo.api.document.Document;
-import io.dynamo.api.RequestOptions;
-import io.dynamo.api.Entry;
 import io.dynamo.api.Codec;
+import io.dynamo.api.Entry;
 import io.dynamo.api.Reconciler;
+import io.dynamo.api.RequestOptions;
 import io.dynamo.api.admin.ClusterAdmin.Member;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
+import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.store.Stores;
+import io.dynamo.json.internal.mapping.ZeroSums;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Purge.Step;
 import io.dynamo.proto.AdminResponse;

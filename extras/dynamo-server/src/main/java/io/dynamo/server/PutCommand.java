@@ -1,6 +1,5 @@
 package io.dynamo.server;
 
-import io.dynamo.internal.store.StoreContent;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.QuorumException;
 import io.dynamo.api.ReadResult;
@@ -8,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.spi.internal.ConfigUnits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

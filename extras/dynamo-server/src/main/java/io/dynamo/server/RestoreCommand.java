@@ -1,18 +1,17 @@
 package io.dynamo.server;
 
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static java.nio.file.StandardOpenOption.READ;
-import java.nio.channels.FileChannel;
-import java.nio.channels.Channels;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.dynamo.api.admin.StoreMode;
-import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,7 +92,8 @@ final class RestoreCommand implements Callable<Integer> {
         }
         // The input is a pipe. Copy it to a file, because a restore reads it twice: to verify it and to apply it.
         // On Unix, such a file has no name once it is open, so not even a kill leaves it behind.
-        try (FileChannel copy = FileChannel.open(Files.createTempFile("dynamo-input", ""), READ, WRITE, DELETE_ON_CLOSE)) {
+        try (FileChannel copy =
+                FileChannel.open(Files.createTempFile("dynamo-input", ""), READ, WRITE, DELETE_ON_CLOSE)) {
             try (InputStream in = isStandardInput ? dynamo.input : Files.newInputStream(file)) {
                 in.transferTo(Channels.newOutputStream(copy));
             }

@@ -117,7 +117,8 @@ class DeployScriptsTest {
                 directory.resolve("java"), "#!/bin/sh\necho $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $* > started");
         new Shell(directory)
                 .run("cp '" + Path.of("deploy", "dynamo").toAbsolutePath()
-                        + "' .; touch dynamo.jar; chmod +x java; unset JAVA_HOME; PATH=.:$PATH " + variable + "='" + OPTIONS
+                        + "' .; touch dynamo.jar; chmod +x java; unset JAVA_HOME; PATH=.:$PATH " + variable + "='"
+                        + OPTIONS
                         + "' sh dynamo " + arguments);
         return Files.readString(directory.resolve("started"));
     }

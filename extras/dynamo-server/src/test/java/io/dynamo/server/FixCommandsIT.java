@@ -1,12 +1,5 @@
 package io.dynamo.server;
 
-import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.Map;
-import io.dynamo.client.DynamoClient;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,17 +12,22 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.document.Document;
+import io.dynamo.client.DynamoClient;
 import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -39,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs patch, increment and the option --json against three nodes on gRPC. Each test has stores of its own. */
 @Timeout(120)
@@ -168,7 +168,9 @@ class FixCommandsIT {
         stock.add("k", 2);
         stock.add("k", -2);
 
-        assertThat(cluster.run("scan pages").out().lines()).hasSize(2).allMatch(line -> line.endsWith("{\"visits\":0}"));
+        assertThat(cluster.run("scan pages").out().lines())
+                .hasSize(2)
+                .allMatch(line -> line.endsWith("{\"visits\":0}"));
         assertThat(cluster.run("get stock k")).isEqualTo(done("{\"count\":0}\n"));
         assertFailed("increment pages spent 5", 1, "not counters");
     }
@@ -185,9 +187,13 @@ class FixCommandsIT {
     @Test
     void patch_addsAndRemovesTheEntriesOfAMap() {
         record Device(String name, Set<String> scopes) {}
-        record User(Map<String, Boolean> flags, Map<String, Device> devices, @Sum Map<String, Long> owed) {}
+        record User(
+                Map<String, Boolean> flags,
+                Map<String, Device> devices,
+                @Sum Map<String, Long> owed) {}
         Records<User> users = Records.open(node, "users", new User(Map.of(), Map.of(), Map.of()));
-        users.update("k", _ -> new User(Map.of("dark", true), Map.of("stolen", new Device("A", Set.of())), Map.of("x", 1L)));
+        users.update(
+                "k", _ -> new User(Map.of("dark", true), Map.of("stolen", new Device("A", Set.of())), Map.of("x", 1L)));
         String changes = """
                 {"flags":{"beta":true},"devices":{"stolen":null,"new":{"name":"B","scopes":["read"]}},"owed":{"x":null,"y":2}}""";
 

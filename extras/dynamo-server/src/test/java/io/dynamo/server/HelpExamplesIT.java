@@ -1,7 +1,5 @@
 package io.dynamo.server;
 
-import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.Codec;
@@ -18,13 +16,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -67,7 +64,8 @@ class HelpExamplesIT {
     }
 
     private static Stream<String> examplesOf(CommandLine command) {
-        String footer = String.join("\n", command.getCommandSpec().usageMessage().footer());
+        String footer =
+                String.join("\n", command.getCommandSpec().usageMessage().footer());
         return Stream.concat(
                 footer.replace("\\\n", "").lines().map(String::strip).filter(line -> line.startsWith("dynamo ")),
                 command.getSubcommands().values().stream().flatMap(HelpExamplesIT::examplesOf));
@@ -82,7 +80,8 @@ class HelpExamplesIT {
         createWhatTheExamplesName();
         if (example.contains("remove c")) {
             cluster.nodes().kill("c");
-            ChildProcess.patiently("c is down").until(() -> !cluster.nodes().node("a").health().missing().isEmpty());
+            ChildProcess.patiently("c is down")
+                    .until(() -> !cluster.nodes().node("a").health().missing().isEmpty());
         }
         int httpPort = FreePorts.inARow(1);
         String line = example.replaceAll("(db1|127\\.0\\.0\\.1):7101", cluster.seed())
@@ -93,7 +92,8 @@ class HelpExamplesIT {
                 ? "DYNAMO_TRANSPORT_GRPC_PORT=" + FreePorts.inARow(1)
                 : "DYNAMO_CLIENT_TIMEOUT=10s DYNAMO_CLIENT_SEEDS=" + cluster.seed();
         // Ending the shell ends its whole pipeline.
-        String script = """
+        String script =
+                """
                 export PATH="%s:$PATH" JAVA_HOME='%s' %s
                 jq() { command jq --unbuffered "$@"; }
                 set -m -o pipefail; (%s) & trap 'kill -- -$!; wait' TERM; wait $!
@@ -108,7 +108,9 @@ class HelpExamplesIT {
                 if (sign.isPresent()) {
                     shell.awaitOutput(sign.get());
                 } else if (example.contains("monitor-backups")) {
-                    new Shell(directory).run("curl -sf --retry 30 --retry-delay 1 --retry-connrefused 127.0.0.1:" + httpPort + "/metrics | grep dynamo_backup");
+                    new Shell(directory)
+                            .run("curl -sf --retry 30 --retry-delay 1 --retry-connrefused 127.0.0.1:" + httpPort
+                                    + "/metrics | grep dynamo_backup");
                 } else if (addsD && !example.contains("plan")) {
                     joinWhileItWaits(shell);
                 } else {
@@ -138,7 +140,19 @@ class HelpExamplesIT {
         Counters likes = Counters.open(node, "likes");
         likes.add("post-7", 7 - likes.get("post-7"));
         var _ = Counters.open(node, "credits");
-        Map.of("notes", "todo", "photos", "alice", "carts", "alice", "orders", "{alice}1", "carts-monday", "alice", "presence", "{room-7}ann")
+        Map.of(
+                        "notes",
+                        "todo",
+                        "photos",
+                        "alice",
+                        "carts",
+                        "alice",
+                        "orders",
+                        "{alice}1",
+                        "carts-monday",
+                        "alice",
+                        "presence",
+                        "{room-7}ann")
                 .forEach((store, key) ->
                         node.store(store, Codec.utf8(), Reconciler.siblings()).put(key, "here"));
         Backup.of(node).writeTo(directory.resolve("shop.jsonl.gz"));

@@ -1,9 +1,8 @@
 package io.dynamo.server;
 
-import io.dynamo.json.Sum;
-import io.dynamo.api.Claims;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.Option;
@@ -11,6 +10,7 @@ import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.json.Records;
+import io.dynamo.json.Sum;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

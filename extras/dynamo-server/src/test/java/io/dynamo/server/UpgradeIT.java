@@ -1,10 +1,8 @@
 package io.dynamo.server;
 
-import static org.assertj.core.api.Assertions.fail;
-import java.nio.file.Files;
-import java.io.IOException;
 import static io.dynamo.testsupport.ChildProcess.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
@@ -18,7 +16,9 @@ import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.testsupport.ChildProcess;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -134,7 +133,9 @@ class UpgradeIT {
         String section = readme.substring(readme.indexOf("### Upgrade to a new protocol"));
         section.split("```(sh)?\n", -1)[1].lines().forEach(this::kubectl);
 
-        assertThat(command(DynamoJar.JAR, "c", "scan", "notes").lines()).hasSize(6).contains("first\tone");
+        assertThat(command(DynamoJar.JAR, "c", "scan", "notes").lines())
+                .hasSize(6)
+                .contains("first\tone");
         command(DynamoJar.JAR, "c", "put", "notes", "last", "three");
         cluster.stop("c");
         cluster.install("c", older);
@@ -144,7 +145,8 @@ class UpgradeIT {
     /** Does to the processes what a command does to the pods. */
     private void kubectl(String command) {
         switch (command.replace(" --timeout 10m", "")) {
-            case "kubectl scale statefulset/dynamo --replicas 0" -> Stream.of(IDS).forEach(cluster::stop);
+            case "kubectl scale statefulset/dynamo --replicas 0" ->
+                Stream.of(IDS).forEach(cluster::stop);
             case "kubectl wait pod --selector app=dynamo --for delete" ->
                 assertThat(cluster.running()).isEmpty();
             case "kubectl apply -k production" -> {

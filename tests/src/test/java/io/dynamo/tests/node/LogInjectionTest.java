@@ -37,7 +37,10 @@ class LogInjectionTest {
 
     private void assertLoggedSafely(String message) {
         cluster.time.run(Duration.ofSeconds(5));
-        assertThat(log.toString(UTF_8)).contains(message).containsAnyOf("k?forged", "k\\nforged").doesNotContainPattern("[^?\\w]forged");
+        assertThat(log.toString(UTF_8))
+                .contains(message)
+                .containsAnyOf("k?forged", "k\\nforged")
+                .doesNotContainPattern("[^?\\w]forged");
     }
 
     @Test

@@ -1,11 +1,5 @@
 package io.dynamo.tests.recovery;
 
-import io.dynamo.spi.StorageEngine;
-import io.dynamo.api.admin.MembershipChange;
-import io.dynamo.api.WriteId;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,20 +11,26 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
+import io.dynamo.api.WriteId;
+import io.dynamo.api.admin.MembershipChange;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.MembershipProtocol.HeartbeatResponse;
 import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
+import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.WriteBatch;
 import io.dynamo.tests.repository.PatientNodes;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestEngine;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,7 +194,9 @@ class IdentityTest {
             cluster.start("a");
             cluster.time.run(Duration.ofSeconds(15));
 
-            var _ = cluster.node("a").admin().change(MembershipChange.remove("b").forced());
+            var _ = cluster.node("a")
+                    .admin()
+                    .change(MembershipChange.remove("b").forced());
             cluster.time.run(Duration.ofSeconds(30));
 
             assertThat(identity(cluster)).isEqualTo(current);

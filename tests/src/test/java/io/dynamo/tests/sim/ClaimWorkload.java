@@ -1,6 +1,5 @@
 package io.dynamo.tests.sim;
 
-import java.util.concurrent.CancellationException;
 import static io.dynamo.tests.sim.ClaimHistory.NEVER;
 
 import io.dynamo.api.AsyncClaims;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;

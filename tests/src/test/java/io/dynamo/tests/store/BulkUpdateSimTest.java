@@ -1,6 +1,5 @@
 package io.dynamo.tests.store;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link Records#updateAll}, and the bulk calls of records beside a stalled disk. */
@@ -26,7 +26,8 @@ class BulkUpdateSimTest {
     record Player(String name, int level, @Sum long coins) {}
 
     private static final Player INITIAL = new Player("", 0, 0);
-    private static final UnaryOperator<Player> PROMOTE = old -> new Player(old.name(), old.level() + 1, old.coins() + 1);
+    private static final UnaryOperator<Player> PROMOTE =
+            old -> new Player(old.name(), old.level() + 1, old.coins() + 1);
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private final SimulatedCluster cluster = SimulatedCluster.start(
@@ -94,7 +95,7 @@ class BulkUpdateSimTest {
                     assertThat(e.failures().get("player-2"))
                             .isInstanceOf(ValueException.class)
                             .cause()
-.hasMessageContaining("UnsupportedOperationException");
+                            .hasMessageContaining("UnsupportedOperationException");
                     assertThat(e.failures().get("player-2").outcome()).isEqualTo(Outcome.NOT_APPLIED);
                 });
     }

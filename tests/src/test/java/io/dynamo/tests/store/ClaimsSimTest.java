@@ -1,12 +1,10 @@
 package io.dynamo.tests.store;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.CompletableFuture;
-import io.dynamo.api.AsyncClaims;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.dynamo.api.AsyncClaims;
 import io.dynamo.api.Claims;
 import io.dynamo.api.Codec;
 import io.dynamo.api.DynamoConfig;
@@ -24,7 +22,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

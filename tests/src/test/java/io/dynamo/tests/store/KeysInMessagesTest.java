@@ -34,7 +34,8 @@ class KeysInMessagesTest {
 
     @Test
     void key_isEscaped_inEveryException() {
-        SimulatedCluster cluster = SimulatedCluster.start(1, 3, DynamoConfig.empty().with("limits.value", "1KiB"));
+        SimulatedCluster cluster =
+                SimulatedCluster.start(1, 3, DynamoConfig.empty().with("limits.value", "1KiB"));
         DynamoNode node = cluster.open("a");
         Store<String> notes = node.store("notes", Codec.utf8(), Reconciler.siblings());
         notes.put(KEY, "one", Context.none());

@@ -1,6 +1,5 @@
 package io.dynamo.json.internal.mapping;
 
-import java.util.stream.Stream;
 import io.dynamo.api.document.Document;
 import io.dynamo.json.internal.jackson.Jackson;
 import java.math.BigDecimal;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -154,7 +154,8 @@ record PatchValues(boolean isForced) {
             return conform(path, model, wanted, /* isElement= */ true);
         }
         ObjectNode result = Jackson.NODES.objectNode();
-        wanted.forEachEntry((name, member) -> result.set(name, conformEntry(Document.path(path, name), model.path(name), member)));
+        wanted.forEachEntry(
+                (name, member) -> result.set(name, conformEntry(Document.path(path, name), model.path(name), member)));
         return result;
     }
 

@@ -1,7 +1,7 @@
 package io.dynamo.json.internal.mapping;
 
-import io.dynamo.api.DynamoException;
 import io.dynamo.api.Context;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.ValueException;
 import io.dynamo.internal.Redacted;
 import io.dynamo.json.internal.jackson.AddedFields;
@@ -62,7 +62,8 @@ final class RecordReader<R extends Record> {
         if (CounterRecord.class.isAssignableFrom(type)) {
             for (StoredNode field : root.children()) {
                 if (!field.name().equals("count")) {
-                    throw new IllegalStateException(DynamoException.escape(store + "/" + key + " is a record with the fields "
+                    throw new IllegalStateException(DynamoException.escape(store + "/" + key
+                            + " is a record with the fields "
                             + root.children().stream().map(StoredNode::name).toList()
                             + ", not a counter: give the counters a store of their own"));
                 }
@@ -125,7 +126,8 @@ final class RecordReader<R extends Record> {
     /** Builds the exception without the cause's message, which may quote stored values that must not be logged. */
     private ValueException unreadableException(String key, StoredNode root, String problem, RuntimeException cause) {
         byte[] json = StoredForm.text(root, MissingNode.getInstance()).getBytes(StandardCharsets.UTF_8);
-        String message = store + "/" + DynamoException.escape(key) + " cannot be read as " + type.getSimpleName() + ": " + problem;
+        String message = store + "/" + DynamoException.escape(key) + " cannot be read as " + type.getSimpleName() + ": "
+                + problem;
         return new ValueException(message, Redacted.of(cause), Context.none(), List.of(json));
     }
 }

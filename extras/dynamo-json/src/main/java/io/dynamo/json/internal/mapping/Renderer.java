@@ -151,7 +151,10 @@ final class Renderer {
                 }
                 add(',');
             }
-            isRegular &= isId || (side == 0 && (!(field.shape() instanceof Shape.Count) || root.at(child).hasValue()));
+            isRegular &= isId
+                    || (side == 0
+                            && (!(field.shape() instanceof Shape.Count)
+                                    || root.at(child).hasValue()));
             child = side == 0 ? table.nextSibling(child) : child;
         }
         while (child != NONE) {

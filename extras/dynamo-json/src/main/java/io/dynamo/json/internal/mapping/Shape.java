@@ -294,7 +294,8 @@ sealed interface Shape {
                     StoredNode child = object.child(name);
                     hasAdded |= values.write(edit, child, oldValue, entry.getValue());
                     if (values instanceof Count) {
-                        ZeroSums.mark(edit, child, StoredForm.count(entry.getValue()).signum() == 0);
+                        ZeroSums.mark(
+                                edit, child, StoredForm.count(entry.getValue()).signum() == 0);
                     }
                 }
                 return edit.renewIfAdded(object, hasAdded);
