@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
@@ -158,8 +159,9 @@ public final class StoreClaims implements Claims {
         public CompletionStage<Boolean> claim(String key, String owner, Option... options) {
             requireArguments(key, owner, options);
             // The caller gives up by completing the stage, as cancel and orTimeout do.
-            AtomicReference<@Nullable Future<?>> stage = new AtomicReference<>();
-            BooleanSupplier isAbandoned = () -> stage.get() instanceof Future<?> result && result.isDone();
+            AtomicReference<Future<?>> stage = new AtomicReference<>(new CompletableFuture<>());
+            BooleanSupplier isAbandoned =
+                    () -> Objects.requireNonNull(stage.get()).isDone();
             CompletionStage<Boolean> result = start(
                     "claim",
                     () -> claiming(key, owner, options).start(isAbandoned).thenApply(Optional.of(owner)::equals));
