@@ -185,7 +185,7 @@ class FrozenEncodingsTest {
     void writeId_withItsKey_isRead() throws IOException {
         String[] line = Files.readString(Path.of("src/test/resources/frozen", RELEASE, "write-id.txt"))
                 .strip()
-                .split(" =?");
+                .split(" =?", -1);
 
         WriteIdEntry entry = WriteIdEntry.decode(HexFormat.of().parseHex(line[2]));
 

@@ -219,6 +219,11 @@ class FixCommandsIT {
         InputStream pipe = new InputStream() {
             @Override
             public int read() {
+                return -1;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
                 during.addAll(copiesIn(temporary));
                 return -1;
             }

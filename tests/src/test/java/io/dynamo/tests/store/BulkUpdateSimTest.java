@@ -26,13 +26,15 @@ class BulkUpdateSimTest {
     record Player(String name, int level, @Sum long coins) {}
 
     private static final Player INITIAL = new Player("", 0, 0);
-    private static final UnaryOperator<Player> PROMOTE =
-            old -> new Player(old.name(), old.level() + 1, old.coins() + 1);
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private final SimulatedCluster cluster = SimulatedCluster.start(
             1, 3, DynamoConfig.empty().with("cluster.partitions", 8).with("write-id.retention", "3s"));
     private final Records<Player> players = Records.open(cluster.open("a"), "players", INITIAL);
+
+    private static Player promote(Player old) {
+        return new Player(old.name(), old.level() + 1, old.coins() + 1);
+    }
 
     private static Stream<String> keys(int count) {
         return IntStream.range(0, count).mapToObj(i -> "player-" + i);
@@ -56,10 +58,11 @@ class BulkUpdateSimTest {
     @Test
     void updateAll_changesEachExistingRecordOnce_andKeepsConcurrentUpdates() {
         create(200);
-        CompletionStage<Long> other =
-                Records.open(cluster.open("b"), "players", INITIAL).async().updateAll(keys(200), PROMOTE);
+        CompletionStage<Long> other = Records.open(cluster.open("b"), "players", INITIAL)
+                .async()
+                .updateAll(keys(200), BulkUpdateSimTest::promote);
 
-        assertThat(players.updateAll(keys(210), PROMOTE)).isEqualTo(200);
+        assertThat(players.updateAll(keys(210), BulkUpdateSimTest::promote)).isEqualTo(200);
 
         assertThat(cluster.await(other, LIMIT)).isEqualTo(200);
         assertThat(players.scan("").map(Map.Entry::getValue)).hasSize(200).containsOnly(new Player("", 2, 2));
@@ -70,7 +73,8 @@ class BulkUpdateSimTest {
     void updateAll_besideAStalledDisk_countsNothingTwice() {
         create(300);
 
-        long updated = players.updateAll(keys(300).map(stallingAt("player-100", Duration.ofMillis(2_500))), PROMOTE);
+        long updated = players.updateAll(
+                keys(300).map(stallingAt("player-100", Duration.ofMillis(2_500))), BulkUpdateSimTest::promote);
 
         assertThat(updated).isEqualTo(300);
         assertThat(players.scan("", Option.r(3)).map(Map.Entry::getValue)).containsOnly(new Player("", 1, 1));
@@ -86,7 +90,7 @@ class BulkUpdateSimTest {
                     if (old.name().equals("banned")) {
                         throw new UnsupportedOperationException();
                     }
-                    return PROMOTE.apply(old);
+                    return promote(old);
                 }))
                 .withMessageStartingWith("updateAll failed for 1 of its keys")
                 .satisfies(e -> {
