@@ -109,10 +109,10 @@ class ClaimsSimTest {
         start(3, CONFIG);
         List<Outcome> outcomes = new ArrayList<>();
 
-        for (int millis = 0; millis < 16; millis++) {
-            String key = "key-" + millis;
+        for (int micros = 0; micros < 12_000; micros += 400) {
+            String key = "key-" + micros;
             CompletionStage<Boolean> call = at("a").async().claim(key, "one");
-            cluster.run(Duration.ofMillis(millis));
+            cluster.run(Duration.ofNanos(1_000L * micros));
             cluster.isolate("a");
             try {
                 cluster.await(call, LIMIT);
