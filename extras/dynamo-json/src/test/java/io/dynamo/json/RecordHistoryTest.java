@@ -53,7 +53,8 @@ class RecordHistoryTest {
     }
 
     /**
-     * The golden file holds for every release that stores document format 5, however it finds and checks the changes.
+     * The bytes must not depend on how a write finds and checks its changes. If a write is meant to store other paths,
+     * check that the earlier releases of document format 5 read them alike.
      */
     @Test
     void randomHistories_storeTheSameBytesAsBefore(@TempDir Path directory) throws Exception {
