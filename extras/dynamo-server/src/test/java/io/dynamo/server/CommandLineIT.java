@@ -87,7 +87,7 @@ class CommandLineIT {
                     .toList();
 
             assertThat(examples).as("the examples of " + name).anyMatch(example -> example.contains(name));
-            examples.forEach(example -> dynamo.parseArgs(example.trim().split(" +")));
+            examples.forEach(example -> dynamo.parseArgs(example.trim().split("[ \\\\]+")));
         });
         assertThat(succeeded(dynamo("completion"))).contains("complete -F", "--sibling");
     }

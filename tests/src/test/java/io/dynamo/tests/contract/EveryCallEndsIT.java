@@ -142,7 +142,7 @@ class EveryCallEndsIT {
     private record Call(Dynamo dynamo, Object target, Method method, String name) {
         Duration limit(Fault fault) {
             int timeouts = switch (method.getName()) {
-                case "getAll", "putAll" -> 4;
+                case "getAll", "putAll", "updateAll" -> 4;
                 case "open" -> 2;
                 default -> 1;
             };
@@ -152,7 +152,11 @@ class EveryCallEndsIT {
         /** A stopped putAll waits for its writes in flight. */
         private boolean mayWait(Fault fault) {
             return fault == Fault.SILENCE
-                    || (fault == Fault.INTERRUPT_OR_CANCEL && method.getName().equals("putAll"));
+                    || (fault == Fault.INTERRUPT_OR_CANCEL && method.getName().matches("(put|update)All"));
+        }
+
+        private boolean isKeys(Class<?> parameter) {
+            return parameter == Stream.class && method.getName().equals("updateAll");
         }
 
         void check(Fault fault) {
@@ -181,7 +185,7 @@ class EveryCallEndsIT {
                 Object result = method.invoke(
                         target,
                         Stream.of(method.getParameterTypes())
-                                .map(type -> argument(type, fault))
+                                .map(type -> isKeys(type) ? Stream.of(name) : argument(type, fault))
                                 .toArray());
                 if (result instanceof CompletionStage<?> stage) {
                     CompletableFuture<?> future = stage.toCompletableFuture();
