@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Puts are spaced so that the free space would last for a third of a tombstone's lifetime. As the free space
  * shrinks, the gaps grow, so some space is still left when the first tombstones are
- * {@linkplain io.dynamo.core.tombstone.Tombstones purged}. Write ids are limited in the same way: they too stay for a
- * fixed time, which is three times {@code write-id.retention} at most. Thread-safe.
+ * {@linkplain io.dynamo.core.tombstone.Tombstones purged}. Write ids are limited in the same way: while all members
+ * are up, they stay for three times {@code write-id.retention} at most. Thread-safe.
  */
 public final class PutThrottle {
 

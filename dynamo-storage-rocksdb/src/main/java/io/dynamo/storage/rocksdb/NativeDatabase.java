@@ -228,8 +228,7 @@ final class NativeDatabase {
         // Each log file names its predecessor, so RocksDB refuses to open if one is missing in the middle.
         notInTheJavaApi.setProperty("track_and_verify_wals", "true");
         // A manifest names the first and last key of each file, even a deleted one. So each change starts a new
-        // manifest.
-        // The Java API cannot turn this on only for an erasure.
+        // manifest. The Java API cannot turn this on only for an erasure.
         notInTheJavaApi.setProperty("max_manifest_file_size", "1");
         notInTheJavaApi.setProperty("max_manifest_space_amp_pct", "0");
         notInTheJavaApi.setProperty("manifest_preallocation_size", "0");

@@ -212,8 +212,7 @@ final class Reclaimer {
             }
             blobs.collect(options, tableBytes(KeySpace.RECORDS));
         }
-        // A new manifest begins with the files from before its first change, so it takes one more change to forget
-        // them.
+        // A new manifest begins with the files from before its first change. One more change forgets them.
         db.compactRange(database.handle(KeySpace.META), /* begin= */ null, /* end= */ null, options);
         // An old blob file that is still live has no garbage. A scan may keep the others.
         Set<Path> live = liveFiles();
