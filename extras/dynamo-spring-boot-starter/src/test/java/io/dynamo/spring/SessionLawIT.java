@@ -182,6 +182,17 @@ class SessionLawIT {
         assertThat(sockets.get(2).ask()).isEqualTo("alice");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void webSocket_getsTheSessionOfItsHandshake(boolean isOurs) throws InterruptedException {
+        List<Integer> ports = isOurs ? dynamo : tomcat;
+        Visitor user = new Visitor();
+        send(user, ports.getLast(), "/login?password=secret&username=alice");
+        send(user, ports.getLast(), "/text?steps=set:a:1");
+
+        assertThat(user.openSocket(ports.getFirst()).ask("a")).isEqualTo("[1]");
+    }
+
     @Test
     void login_atAnotherApplicationOfTheCluster_doesNotCount() {
         int office = port(sharingTheNode().properties("spring.application.name=office"));
@@ -297,6 +308,7 @@ class SessionLawIT {
             assertThatNoException()
                     .isThrownBy(() -> sockets.addEndpoint(
                             ServerEndpointConfig.Builder.create(BrowserSocket.Server.class, "/socket")
+                                    .configurator(new BrowserSocket.Handshake())
                                     .build()));
         }
         return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
