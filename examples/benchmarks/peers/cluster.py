@@ -44,6 +44,7 @@ def compiled(store):
     classes = TARGET / "classes" / store
     needed = jars.read_text() + (f":{own_library()}" if store == "Dynamo" else "")
     sources = [HERE / "src/peers" / f"{name}.java" for name in ("Main", f"{store}Peer")]
+    sources += (HERE / "src/org/apache" / store.lower()).rglob("*.java")  # They replace classes of the store.
     subprocess.run(["javac", "-proc:none", "-d", classes, "-cp", needed, "-sourcepath", HERE / "src", *sources], check=True)
     return f"{classes}:{HERE / 'src'}:{jars.read_text()}"
 
@@ -109,7 +110,8 @@ class Cluster(contextlib.AbstractContextManager):
 
     def warm_up(self, cases, seconds):
         """Runs all cases in turns. Every other round has few threads, which leaves the compilers a larger share of the cores."""
-        full = [replace(case, rate=0, pauses=(), lead=0, command=False, threads=min(case.threads, 32)) for case in cases]
+        full = [replace(case, rate=0, pauses=(), lead=0, command=False, threads=case.threads if case.virtual else min(case.threads, 32))
+                for case in cases]
         light = [replace(case, threads=2) for case in full]
         for case in itertools.islice(itertools.cycle(full + light), seconds):
             self.run(case, 1)
@@ -120,7 +122,7 @@ class Cluster(contextlib.AbstractContextManager):
             return self._ask(case.job, case.table, self._keys(case), case.value_bytes, case.call_keys or self._keys(case))
         if case.command:
             return self._time_command()
-        load = "run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, case.rate
+        load = "run", case.table, self._keys(case), case.value_bytes, case.read_share, case.threads, "virtual" if case.virtual else "platform", case.rate
         with self._pausing_a_member(*case.pauses) if case.pauses else contextlib.nullcontext():
             if case.lead:
                 self._ask(*load, case.lead * 1000)

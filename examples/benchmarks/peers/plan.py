@@ -7,6 +7,7 @@ SMALL_JVM = "-Xms256m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
 IN_MEMORY = f"{FULL_JVM} -Ddynamo.storage.memory.max-bytes=700MiB"
 BUFFERED = f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Ddynamo.stores.values.durability=buffered"
 RECORDS = f"{FULL_JVM} -Ddynamo.storage.engine=rocksdb -Drecords=true"
+MANY_CALLERS = 1000
 
 
 @dataclass(frozen=True)
@@ -32,6 +33,7 @@ class Case:
     keys: int = 100_000
     value_bytes: int = 1024
     threads: int = 32
+    virtual: bool = False  # whether the threads are virtual
     rate: int = 0  # operations per second; 0 is as many as the threads can do
     pauses: tuple = ()  # for how many seconds one member stops, and then runs, again and again
     lead: int = 0  # seconds of load before the measurement
@@ -61,7 +63,7 @@ HAZELCAST_EMBEDDED = Peer("hazelcast-embedded", "Hazelcast")
 DYNAMO_BUFFERED = Peer("dynamo-rocksdb-buffered-embedded", "Dynamo", BUFFERED)
 IGNITE = Peer("ignite-persist-embedded", "Ignite", f"{FULL_JVM} -Dwal=LOG_ONLY")
 IGNITE_FSYNC = Peer("ignite-fsync-embedded", "Ignite", f"{FULL_JVM} -Dwal=FSYNC", warm_share=2.5)
-MONGO = Peer("mongodb", "Mongo")
+MONGO = Peer("mongodb", "Mongo", f"{FULL_JVM} -Dconnections={MANY_CALLERS}")
 DYNAMO = Peer("dynamo", "Dynamo", IN_MEMORY)
 HAZELCAST = Peer("hazelcast", "Hazelcast")
 CASSANDRA = Peer("cassandra", "Cassandra")
@@ -76,6 +78,9 @@ A = Case("A", 0.5, samples=2)
 C = Case("C", 1, samples=2)
 DURABLE = [replace(case, name=f"{case.name}-durable", keys=20_000, samples=3) for case in (A, C)]
 C_R1 = replace(C, name="C-r1", table="values/r1")
+R1_W3 = [replace(case, name=f"{case.name}-r1w3", table="values/r1w3") for case in (A, C)]  # Hazelcast's guarantee
+MANY = [replace(case, name=f"{case.name}-many", threads=MANY_CALLERS, virtual=True) for case in (A, C)]
+DURABLE_MANY = [replace(case, name=f"{case.name}-many", threads=MANY_CALLERS, virtual=True, samples=2) for case in DURABLE]
 # With the same callers on more connections, fewer messages would share a send.
 LOAD_BY_SIZE = {nodes: [replace(case, name=f"{case.name}-{nodes}", threads=32 * nodes // 3) for case in (A, C)] for nodes in BY_SIZE}
 PACED = Case("paced", 0.5, threads=128, rate=1000)
@@ -93,11 +98,17 @@ HOT_PACED = replace(HOT, name="hot-paced", threads=128, rate=2000)
 
 PAIRS = [
     Pair("Records, each write synced", "client ÷ MongoDB", DYNAMO_RECORDS_CLIENT, MONGO, DURABLE),
+    Pair("Records, each write synced", "client ÷ MongoDB, 1,000 callers", DYNAMO_RECORDS_CLIENT, MONGO, DURABLE_MANY),
     Pair("Records, each write synced", "embedded ÷ Ignite FSYNC", DYNAMO_RECORDS, IGNITE_FSYNC, DURABLE),
+    Pair("Records, each write synced", "embedded ÷ Ignite FSYNC, 1,000 callers", DYNAMO_RECORDS, IGNITE_FSYNC, DURABLE_MANY),
     Pair("Bytes on disk, not synced", "embedded ÷ Ignite LOG_ONLY", DYNAMO_BUFFERED, IGNITE, [A, C]),
+    Pair("Bytes on disk, not synced", "embedded ÷ Ignite LOG_ONLY, 1,000 callers", DYNAMO_BUFFERED, IGNITE, MANY),
     Pair("Bytes in memory", "embedded ÷ Hazelcast", DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED, [A, C]),
+    Pair("Bytes in memory", "embedded ÷ Hazelcast, 1,000 callers", DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED, MANY),
+    Pair("Bytes in memory", "embedded, R = 1, W = 3 ÷ Hazelcast", DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED, R1_W3),
     Pair("Bytes in memory", "embedded siblings ÷ Hazelcast", DYNAMO_UPDATE, HAZELCAST_EMBEDDED, [A, C]),
     Pair("Bytes in memory", "client ÷ Hazelcast's client", DYNAMO, HAZELCAST, [A, C]),
+    Pair("Bytes in memory", "client ÷ Hazelcast's client, 1,000 callers", DYNAMO, HAZELCAST, MANY),
     Pair("Bytes in memory", "client ÷ Cassandra on disk", DYNAMO, CASSANDRA, [A, C]),
 ]
 
@@ -130,10 +141,12 @@ COPIES = [replace(case, name=f"copies-{verb}", copies=True) for verb, case in zi
 # Each suite lists cases and the peers that run them, in the order in which they run.
 SUITES = {
     "durable": [
-        (DURABLE, [DYNAMO_RECORDS_CLIENT, MONGO, DYNAMO_RECORDS, IGNITE_FSYNC]),
+        (DURABLE + DURABLE_MANY, [DYNAMO_RECORDS_CLIENT, MONGO, DYNAMO_RECORDS, IGNITE_FSYNC]),
     ],
     "basics": [
         ([A, C], [DYNAMO_EMBEDDED, DYNAMO_UPDATE, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST, CASSANDRA]),
+        (MANY, [DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED, DYNAMO_BUFFERED, IGNITE, DYNAMO, HAZELCAST]),
+        (R1_W3, [DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED]),
         ([C_R1], [DYNAMO]),
         (ONE_CALLER, [DYNAMO, HAZELCAST]),
         ([PACED], [DYNAMO, HAZELCAST, CASSANDRA]),

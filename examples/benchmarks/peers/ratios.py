@@ -10,10 +10,14 @@ FILE = Path(__file__).with_name("ratios.csv")
 WORKLOADS = ("50% writes", "reads only")
 
 
+def read():
+    with FILE.open(encoding="utf-8", newline="") as file:
+        return list(csv.DictReader(file))
+
+
 def published(pair):
     """Returns, for each workload, the ratios of all published runs."""
-    with FILE.open(encoding="utf-8", newline="") as file:
-        rows = [row for row in csv.DictReader(file) if row["pair"] == pair.name]
+    rows = [row for row in read() if row["pair"] == pair.name]
     return [[float(row[workload]) for row in rows] for workload in WORKLOADS]
 
 
@@ -41,10 +45,10 @@ def span(ratios):
 
 def publish(results):
     """Adds each pair that was measured completely to the published runs, unless it is there already."""
-    known = FILE.read_text(encoding="utf-8")
-    with FILE.open("a", encoding="utf-8", newline="") as file:
-        for pair in plan.PAIRS:
-            if start := run_of(results, pair):
-                run = time.strftime("%Y-%m-%d %H:%M", time.gmtime(start))
-                if f"{run},{pair.name}," not in known:
-                    print(run, pair.name, *(f"{ratio:.4f}" for ratio in measured(results, pair)), sep=",", file=file)
+    rows = {(row["run"], row["pair"]): [row[workload] for workload in WORKLOADS] for row in read()}
+    for pair in plan.PAIRS:
+        if start := run_of(results, pair):
+            run = time.strftime("%Y-%m-%d %H:%M", time.gmtime(start))
+            rows.setdefault((run, pair.name), [f"{ratio:.4f}" for ratio in measured(results, pair)])
+    with FILE.open("w", encoding="utf-8", newline="") as file:
+        csv.writer(file, lineterminator="\n").writerows([("run", "pair", *WORKLOADS), *((*key, *ratios) for key, ratios in rows.items())])

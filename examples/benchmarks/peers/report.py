@@ -4,15 +4,15 @@ from statistics import mean
 
 import plan
 import ratios
-from plan import A, C, C_R1, DYNAMO, HAZELCAST
+from plan import A, C, C_R1, DYNAMO, DYNAMO_EMBEDDED, HAZELCAST, HAZELCAST_EMBEDDED
 
 PERCENTILES = ("p50", "p99", "p99.9")
 
 # The title of a row, our peer, and another one that reads only one copy.
 STRONGER = [
     ("`DynamoClient` ÷ Hazelcast's client", DYNAMO, HAZELCAST),
-    ("embedded, memory ÷ Hazelcast embedded", plan.DYNAMO_EMBEDDED, plan.HAZELCAST_EMBEDDED),
-    ("the same with `update` on siblings", plan.DYNAMO_UPDATE, plan.HAZELCAST_EMBEDDED),
+    ("embedded, memory ÷ Hazelcast embedded", DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED),
+    ("the same with `update` on siblings", plan.DYNAMO_UPDATE, HAZELCAST_EMBEDDED),
     ("embedded, RocksDB `buffered` ÷ Ignite persistent", plan.DYNAMO_BUFFERED, plan.IGNITE),
 ]
 
@@ -76,26 +76,36 @@ def print_durable(results):
     def compilers(peer, case):
         return results.cell(peer, case, lambda sample: f"{sample['compiler_share'] * 100:.0f}")
 
-    [(cases, peers)] = plan.SUITES["durable"]
-    table(["synced to disk", "A, per second", "C, per second", "A, CPU µs", "C, CPU µs", "A, JIT compilers, % of the CPU", "C"],
-          [[peer.name, *(figure(peer, case) for figure in (results.per_second, results.cpu, compilers) for case in cases)] for peer in peers])
+    [(_, peers)] = plan.SUITES["durable"]
+    for title, cases in (("synced to disk", plan.DURABLE), ("synced to disk, 1,000 callers", plan.DURABLE_MANY)):
+        table([title, "A, per second", "C, per second", "A, CPU µs", "C, CPU µs", "A, JIT compilers, % of the CPU", "C"],
+              [[peer.name, *(figure(peer, case) for figure in (results.per_second, results.cpu, compilers) for case in cases)] for peer in peers])
 
 
 def print_basics(results):
-    def costs(ours, theirs):
-        return [results.ratio(ours, case, theirs, case) for case in (A, C)]
+    def costs(ours, theirs, cases=(A, C)):
+        return [results.ratio(ours, case, theirs, case) for case in cases]
+
+    def figures(peer, cases):
+        return [figure(peer, case) for figure in (results.cpu, results.per_second) for case in cases]
 
     table(["CPU for each operation, with the same quorum", "A", "C"],
           [["`DynamoClient`, R = 1 ÷ Hazelcast's client", "", results.ratio(DYNAMO, C_R1, HAZELCAST, C)],
+           ["embedded, R = 1, W = 3 ÷ Hazelcast embedded", *costs(DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED, plan.R1_W3)],
            ["`DynamoClient`, R = W = 2 ÷ Cassandra's driver", *costs(DYNAMO, plan.CASSANDRA)]])
     table(["we read two copies, and they read one", "A", "C"],
           [*([title, *costs(ours, theirs)] for title, ours, theirs in STRONGER),
-           ["the clients with one caller", *(results.ratio(DYNAMO, case, HAZELCAST, case) for case in plan.ONE_CALLER)]])
+           ["the clients with one caller", *costs(DYNAMO, HAZELCAST, plan.ONE_CALLER)]])
 
-    _, peers = plan.SUITES["basics"][0]
-    rows = [[peer.name, results.cpu(peer, A), results.cpu(peer, C), results.per_second(peer, A), results.per_second(peer, C)] for peer in peers]
+    (_, peers), (_, with_many), *_ = plan.SUITES["basics"]
+    table(["the same with 1,000 callers", "A", "C"], [[title, *costs(ours, theirs, plan.MANY)] for title, ours, theirs in STRONGER if ours in with_many])
+
+    titles = "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"
+    rows = [[peer.name, *figures(peer, (A, C))] for peer in peers]
     rows.append(["dynamo, R = 1", "", results.cpu(DYNAMO, C_R1), "", results.per_second(DYNAMO, C_R1)])
-    table(["", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"], rows)
+    rows += [[f"{peer.name}, R = 1, W = 3", *figures(peer, plan.R1_W3)] for peer in (DYNAMO_EMBEDDED, HAZELCAST_EMBEDDED)]
+    table(["", *titles], rows)
+    table(["1,000 callers", *titles], [[peer.name, *figures(peer, plan.MANY)] for peer in with_many])
 
     table(["A: p50 / p99 / p99.9, ms", "reads, 1,000 operations a second", "writes", "reads, 32 threads at full speed", "writes"],
           [[peer.name, *results.latencies(peer, plan.PACED), *results.latencies(peer, A)] for peer in (DYNAMO, HAZELCAST, plan.CASSANDRA)])
@@ -112,7 +122,7 @@ def print_questions(results):
 
     table(["1,000 operations a second: p50 / p99 / p99.9, ms", "reads", "writes", "reads while a member pauses", "writes"],
           [[peer.name, *results.latencies(peer, plan.PACED), *results.latencies(peer, plan.PAUSES)]
-           for peer in (plan.DYNAMO_EMBEDDED, plan.DYNAMO_RECORDS, plan.HAZELCAST_EMBEDDED, *clients)])
+           for peer in (DYNAMO_EMBEDDED, plan.DYNAMO_RECORDS, HAZELCAST_EMBEDDED, *clients)])
 
     table(["nodes, without the optimizing compiler", "A, CPU µs", "C, CPU µs", "A, per second", "C, per second"],
           [[nodes, *(figure(peer, case) for figure in (results.cpu, results.per_second) for case in plan.LOAD_BY_SIZE[nodes])]

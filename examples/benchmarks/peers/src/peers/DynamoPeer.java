@@ -69,7 +69,8 @@ final class DynamoPeer implements Peer {
                 Boolean.getBoolean("records")
                         ? pages()
                         : Boolean.getBoolean("siblings") ? siblings("values") : lastWriteWins(dynamo);
-            case "values/r1" -> lastWriteWins(dynamo, Option.r(1));
+            case "values/r1" -> lastWriteWins(dynamo, new Option[] {Option.r(1)});
+            case "values/r1w3" -> lastWriteWins(dynamo, new Option[] {Option.r(1)}, Option.w(3));
             case "values/any" -> lastWriteWins(DynamoClient.connect(clientConfig.with("client.routing", "any")));
             case "mixed" -> mixed(lastWriteWins(dynamo), siblings("siblings"));
             case "records" -> records();
@@ -103,11 +104,15 @@ final class DynamoPeer implements Peer {
         };
     }
 
-    private static Table lastWriteWins(Dynamo dynamo, Option... readOptions) {
+    private static Table lastWriteWins(Dynamo dynamo) {
+        return lastWriteWins(dynamo, new Option[0]);
+    }
+
+    private static Table lastWriteWins(Dynamo dynamo, Option[] readOptions, Option... writeOptions) {
         Store<byte[]> store = dynamo.store("values", Codec.bytes(), Reconciler.lastWriteWins());
         return new Table(
                 key -> store.get(key, readOptions).value().isPresent(),
-                (key, value) -> store.put(key, value, Context.none()));
+                (key, value) -> store.put(key, value, Context.none(), writeOptions));
     }
 
     /** Keeps half of the keys in each of two tables. */

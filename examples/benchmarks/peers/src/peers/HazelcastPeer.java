@@ -53,7 +53,7 @@ final class HazelcastPeer implements Peer {
     @Override
     public Table table(String name) {
         return switch (name) {
-            case "values", "mixed" -> values();
+            case "values", "values/r1w3", "mixed" -> values();
             case "records" -> records();
             case "counters" -> counters();
             default -> throw new IllegalArgumentException("Hazelcast has no table " + name);

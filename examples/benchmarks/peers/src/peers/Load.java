@@ -57,15 +57,16 @@ final class Load {
     }
 
     /**
-     * Runs reads and writes for a time.
+     * Runs reads and writes for a time, and returns their tally as JSON.
      *
      * @param rate operations per second of all threads together; with 0, each thread runs as fast as it can
      */
-    Tally run(double readShare, int threads, int rate, Duration time) throws InterruptedException, ExecutionException {
+    String run(double readShare, int threads, Thread.Builder kind, int rate, Duration time)
+            throws InterruptedException, ExecutionException {
         Tally total = new Tally();
         long start = System.nanoTime();
         long end = start + time.toNanos();
-        inThreads(threads, thread -> {
+        inThreads(threads, kind, thread -> {
             Tally tally = new Tally();
             if (rate == 0) {
                 for (long now = System.nanoTime(); now < end; now = System.nanoTime()) {
@@ -79,7 +80,8 @@ final class Load {
             }
             total.add(tally);
         });
-        return total;
+        // Each thread finishes its last operation late. With many threads and a slow store, that is a large share.
+        return total.toJson(rate == 0 ? Duration.ofNanos(System.nanoTime() - start) : time);
     }
 
     /** Returns the time from which latency counts: an operation that the previous one has delayed is late already. */
@@ -127,12 +129,17 @@ final class Load {
     }
 
     static void inThreads(int threads, IntConsumer work) throws InterruptedException, ExecutionException {
+        inThreads(threads, Thread.ofPlatform(), work);
+    }
+
+    private static void inThreads(int threads, Thread.Builder kind, IntConsumer work)
+            throws InterruptedException, ExecutionException {
         List<FutureTask<Void>> tasks = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             int thread = i;
             FutureTask<Void> task = new FutureTask<>(() -> work.accept(thread), null);
             tasks.add(task);
-            new Thread(task, "load-" + thread).start();
+            kind.name("load-" + thread).start(task);
         }
         for (FutureTask<Void> task : tasks) {
             task.get();

@@ -19,7 +19,7 @@ import java.util.Map;
  * <pre>
  * arguments: STORE NODES FIRST_PORT DIRECTORY (INDEX | client)
  * input:     (fill | putAll | getAll | backup | restore) TABLE KEYS BYTES KEYS_PER_CALL
- *            run  TABLE KEYS BYTES READ_SHARE THREADS RATE MILLIS
+ *            run  TABLE KEYS BYTES READ_SHARE THREADS (platform | virtual) RATE MILLIS
  *            listen KEYS RATE MILLIS (PID_TO_KILL | 0)
  *            allocated
  * </pre>
@@ -105,10 +105,10 @@ public final class Main {
                     .formatted(done, keys - done, (System.nanoTime() - start) / 1e9);
         }
         return load.run(
-                        Double.parseDouble(words[4]),
-                        Integer.parseInt(words[5]),
-                        Integer.parseInt(words[6]),
-                        Duration.ofMillis(Long.parseLong(words[7])))
-                .toJson();
+                Double.parseDouble(words[4]),
+                Integer.parseInt(words[5]),
+                words[6].equals("virtual") ? Thread.ofVirtual() : Thread.ofPlatform(),
+                Integer.parseInt(words[7]),
+                Duration.ofMillis(Long.parseLong(words[8])));
     }
 }

@@ -16,7 +16,8 @@ import org.bson.Document;
 
 /**
  * MongoDB as a replica set of three, with {@code mongod} from the PATH. A write waits until a majority has synced it to
- * the journal, and a read asks the primary. The documents have the fields of {@code DynamoPeer.Page}.
+ * the journal, and a read asks the primary. The documents have the fields of {@code DynamoPeer.Page}. The system
+ * property {@code connections} limits the client's pool.
  */
 final class MongoPeer implements Peer {
     private static final String REPLICA_SET = "peers";
@@ -67,8 +68,11 @@ final class MongoPeer implements Peer {
 
     @Override
     public void connect(Layout layout) {
+        // By default, the driver opens only two connections at a time. A caller waits two minutes for one.
+        int connections = Integer.getInteger("connections");
         client = MongoClients.create("mongodb://" + String.join(",", layout.addresses()) + "/?replicaSet=" + REPLICA_SET
-                + "&w=majority&journal=true&readConcernLevel=majority");
+                + "&w=majority&journal=true&readConcernLevel=majority"
+                + "&maxPoolSize=" + connections + "&maxConnecting=" + connections);
     }
 
     @Override

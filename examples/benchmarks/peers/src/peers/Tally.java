@@ -1,5 +1,6 @@
 package peers;
 
+import java.time.Duration;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
@@ -34,15 +35,17 @@ final class Tally {
         errors += other.errors;
     }
 
-    String toJson() {
+    String toJson(Duration time) {
         Histogram allMicros = readMicros.copy();
         allMicros.add(writeMicros);
         return String.format(
                 Locale.ROOT,
-                "{\"operations\": %d, \"errors\": %d, \"misses\": %d, \"read\": %s, \"write\": %s, \"all\": %s}",
+                "{\"operations\": %d, \"errors\": %d, \"misses\": %d, \"seconds\": %f,"
+                        + " \"read\": %s, \"write\": %s, \"all\": %s}",
                 allMicros.getTotalCount(),
                 errors,
                 misses,
+                time.toNanos() / 1e9,
                 toJson(readMicros),
                 toJson(writeMicros),
                 toJson(allMicros));
