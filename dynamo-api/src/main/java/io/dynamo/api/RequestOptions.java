@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param trace whether to record the messages of the request
  * @param coalescedCalls the number of other calls that a write stands for, which {@code dynamo top} counts
  * @param ticket set if the request belongs to an update that takes turns with others
+ * @param isBulk whether the operation is one of the many that a bulk call or a restore starts
  * @hidden
  */
 public record RequestOptions(
@@ -49,7 +50,8 @@ public record RequestOptions(
         boolean restored,
         boolean trace,
         int coalescedCalls,
-        @Nullable Ticket ticket) {
+        @Nullable Ticket ticket,
+        boolean isBulk) {
 
     /** No options. */
     public static final RequestOptions NONE = new Builder(/* verb= */ null).build();
@@ -197,7 +199,8 @@ public record RequestOptions(
                 restored,
                 trace,
                 coalescedCalls,
-                ticket);
+                ticket,
+                isBulk);
     }
 
     /** {@return a copy for a write that also stands for this many other calls} */
@@ -221,7 +224,8 @@ public record RequestOptions(
                         restored,
                         trace,
                         calls,
-                        ticket);
+                        ticket,
+                        isBulk);
     }
 
     /** {@return a copy for a request of an update that takes turns with others} */
@@ -243,7 +247,8 @@ public record RequestOptions(
                 restored,
                 trace,
                 coalescedCalls,
-                given);
+                given,
+                isBulk);
     }
 
     /** {@return the same options with no expiry set} */
@@ -265,7 +270,58 @@ public record RequestOptions(
                 restored,
                 trace,
                 coalescedCalls,
-                ticket);
+                ticket,
+                isBulk);
+    }
+
+    /** {@return whether a request needs nothing that only the single-key path offers} */
+    public boolean allowsBatch() {
+        return !trace && !askAll && session.isNone() && !isMajority(pr) && !isMajority(pw);
+    }
+
+    private static boolean isMajority(@Nullable Integer primaries) {
+        return primaries != null && primaries == MAJORITY;
+    }
+
+    /** {@return whether two requests have the same {@link #forBatch}} */
+    public boolean sharesBatchWith(RequestOptions other) {
+        return Objects.equals(r, other.r)
+                && Objects.equals(pr, other.pr)
+                && primary == other.primary
+                && Objects.equals(w, other.w)
+                && Objects.equals(pw, other.pw)
+                && Objects.equals(durable, other.durable)
+                && restored == other.restored
+                && (ticket == null) == (other.ticket == null)
+                && isBulk == other.isBulk;
+    }
+
+    /** {@return the options that apply to a whole batch. Each write carries its own expiry and id} */
+    public RequestOptions forBatch() {
+        return new RequestOptions(
+                r,
+                pr,
+                primary,
+                askAll,
+                session,
+                after,
+                w,
+                pw,
+                durable,
+                /* expiry= */ null,
+                /* id= */ null,
+                /* timeout= */ null,
+                /* timeoutAtMost= */ null,
+                restored,
+                trace,
+                /* coalescedCalls= */ 0,
+                ticket == null ? null : Ticket.WITHOUT_WAIT,
+                isBulk);
+    }
+
+    /** {@return the option that sets {@link #isBulk}} */
+    public static Option inBulk() {
+        return new Option(builder -> builder.bulk(true));
     }
 
     /** {@return one option that combines the given ones with {@link PrimaryNeed#ALWAYS}} */
@@ -346,6 +402,7 @@ public record RequestOptions(
         private boolean restored;
         private boolean trace;
         private @Nullable Ticket ticket;
+        private boolean isBulk;
 
         /** Creates a builder for an operation. If the verb is null, all options apply. */
         public Builder(@Nullable Verb verb) {
@@ -410,6 +467,12 @@ public record RequestOptions(
         /** Sets the ticket of a client's request. */
         public Builder ticket(Ticket given) {
             ticket = given;
+            return this;
+        }
+
+        /** Implements {@link RequestOptions#inBulk}. */
+        public Builder bulk(boolean given) {
+            isBulk = given;
             return this;
         }
 
@@ -503,7 +566,8 @@ public record RequestOptions(
                     restored,
                     trace,
                     /* coalescedCalls= */ 0,
-                    ticket);
+                    ticket,
+                    isBulk);
         }
 
         private Builder checkApplies(String option) {

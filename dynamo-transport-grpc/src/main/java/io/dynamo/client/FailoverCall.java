@@ -88,6 +88,10 @@ final class FailoverCall<Q, A> {
         SOON,
         /** After a quarter of the timeout, for a request on which even a healthy node may work for long. */
         LATE,
+
+        /** When {@link #SOON} would, the call ends instead. For a batch of writes, which only its single writes can retry. */
+        GIVE_UP,
+
         NEVER
     }
 
@@ -107,7 +111,7 @@ final class FailoverCall<Q, A> {
 
     /** Whether an attempt may have been executed, so that later attempts are retries. */
     private boolean mayHaveArrived;
-    /** Whether a node has reported an error after which no other node is tried. */
+    /** Whether an attempt has failed in such a way that no other node is tried. */
     private boolean isRefused;
 
     private @Nullable RuntimeException lastFailure;
@@ -230,7 +234,26 @@ final class FailoverCall<Q, A> {
             mayHaveArrived |= openAttempts.stream().anyMatch(attempt -> attempt.wasSent);
             switchZone();
         }
-        tryNext();
+        if (operation.hedge() == Hedge.GIVE_UP) {
+            giveUp();
+        } else {
+            tryNext();
+        }
+    }
+
+    /** Ends the call with an unknown outcome: even an attempt that has not been sent yet may be about to. */
+    private void giveUp() {
+        List<Try> abandoned;
+        synchronized (this) {
+            abandoned = List.copyOf(openAttempts);
+            mayHaveArrived |= !abandoned.isEmpty();
+        }
+        abandoned.forEach(attempt -> {
+            onFailure(
+                    attempt,
+                    Status.DEADLINE_EXCEEDED.withDescription("no answer").asException());
+            attempt.cancel.run();
+        });
     }
 
     /**
@@ -299,7 +322,8 @@ final class FailoverCall<Q, A> {
             mayHaveArrived |= failure == null
                     ? attempt.wasSent && !ErrorMapper.wasRejected(thrown)
                     : ErrorMapper.outcome(failure) == Outcome.UNKNOWN;
-            isRefused |= failure != null && isFinal(attempt.node, failure.getKind());
+            isRefused |=
+                    (failure != null && isFinal(attempt.node, failure.getKind())) || operation.hedge() == Hedge.GIVE_UP;
             failedAttempts.add(describeFailure(attempt.node, thrown));
             // Keep the error that a node has reported, even if the next node is down.
             if (failure != null) {

@@ -61,13 +61,13 @@ final class Router {
         return route;
     }
 
-    /** Returns the {@link #route} of each key of one batch. It is computed once for each preference list. Not thread-safe. */
-    Function<String, Route> batchRoutes(String store, boolean rotates) {
+    /** Returns the route of each of many keys. It is computed once for each preference list. Not thread-safe. */
+    Function<String, Route> batchRoutes(Function<String, Route> route) {
         ClientRing known = ring.currentRing();
         IdentityHashMap<List<Address>, Route> routes = new IdentityHashMap<>();
         KeyHasher hasher = new KeyHasher();
         return key -> routes.computeIfAbsent(
-                followsRing ? known.preferenceList(key, hasher) : known.members(), _ -> route(store, key, rotates));
+                followsRing ? known.preferenceList(key, hasher) : known.members(), _ -> route.apply(key));
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */

@@ -8,11 +8,14 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.document.Document;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +33,12 @@ public interface ByteStore {
     /** The largest number of keys in a batch. */
     int BATCH_KEYS_MAX = 2_048;
 
-    /** The size at which a client ends a request for a batch of puts, and begins another. */
+    /** The size at which a batch of writes ends, and another begins. */
     int BATCH_BYTES_MAX = 384 << 10;
 
     /** {@return the approximate size of a put in a batch, with the metadata of its version} */
     static int batchedBytes(String key, int valueBytes) {
-        return 96 + key.length() + valueBytes;
+        return 96 + 3 * key.length() + valueBytes; // UTF-8 needs up to three bytes per char
     }
 
     /** {@return a number that grows each time the store is dropped, as of when this object was created} */
@@ -138,8 +141,13 @@ public interface ByteStore {
     /** Gives up the turn that a {@link TurnRefusal} has granted. Never fails, because a turn also ends by itself. */
     default void endTurn(String key, long caller) {}
 
+    /** {@return a function that gives equal results for the keys that one batch should have. Not thread-safe} */
+    default Function<String, ?> batchDestinations(RequestOptions options, boolean isWrite) {
+        return _ -> "";
+    }
+
     /**
-     * Reads the contexts of several keys in one batch (ADR 0060).
+     * Reads several keys in one batch (ADR 0060).
      *
      * @param leftNanos the remaining timeout
      * @param withValues whether to return the full result of a {@link #get}, and not only the context
@@ -151,13 +159,15 @@ public interface ByteStore {
     }
 
     /**
-     * Writes several keys in one batch (ADR 0060). The batch is not atomic.
+     * Writes or deletes several keys in one batch (ADR 0060). The batch is not atomic. If this method throws, it has
+     * sent nothing.
      *
      * @param leftNanos the remaining timeout
      * @return one element per put
      */
-    default CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
-        return CompletableFuture.completedFuture(Collections.nCopies(puts.size(), Fate.NOT_APPLIED));
+    default CompletableFuture<List<Written<WriteResult>>> writeBatch(
+            List<Put> puts, RequestOptions options, long leftNanos) {
+        return CompletableFuture.completedFuture(Collections.nCopies(puts.size(), Written.of(Fate.NOT_APPLIED)));
     }
 
     /**
@@ -233,6 +243,19 @@ public interface ByteStore {
                     tombstoneMetadata,
                     /* isByKey= */ false,
                     /* isRemoval= */ false);
+        }
+
+        /** {@return this first attempt as one whose id is stored, so that it may be retried after any failure} */
+        public Write identified() {
+            return attempt != Attempt.ANONYMOUS
+                    ? this
+                    : new Write(
+                            value, seen, expiry, id, Attempt.FIRST, sinceMillis, tombstoneMetadata, isByKey, isRemoval);
+        }
+
+        /** {@return the length of the value, or of the metadata of a tombstone} */
+        public int contentBytes() {
+            return value != null ? value.length : tombstoneMetadata != null ? tombstoneMetadata.length : 0;
         }
 
         /** {@return a copy of this write that is meant for the key} */
@@ -415,17 +438,58 @@ public interface ByteStore {
             Context context,
             boolean hasRecord,
             long lowWatermarkMillis,
-            @Nullable Siblings read) {}
+            @Nullable Siblings read) {
+
+        /** {@return the whole result, or else one that has nothing but the context and the low watermark} */
+        public Siblings toSiblings() {
+            return read != null
+                    ? read
+                    : new Siblings(
+                            List.of(),
+                            context,
+                            /* isConverged= */ true,
+                            /* mayMissDelete= */ false,
+                            /* sessionExpired= */ false,
+                            List.of(),
+                            Trace.EMPTY,
+                            lowWatermarkMillis,
+                            List.of());
+        }
+    }
 
     /**
      * One write of a batch.
      *
      * @param key the key
-     * @param write a {@linkplain Attempt#FIRST first attempt} with a value
+     * @param write a {@linkplain Attempt#FIRST first attempt} of a put or a delete
+     * @param coalescedCalls see {@link RequestOptions#coalescedCalls}
      */
-    record Put(String key, Write write) {}
+    record Put(String key, Write write, int coalescedCalls) {}
 
-    /** The result of one write of a batch. */
+    /**
+     * The result of one write of a batch.
+     *
+     * @param result set only if the write is stored. It may be missing {@linkplain RequestOptions#isBulk in bulk}, or if
+     *     an older node has answered
+     */
+    record Written<R>(Fate fate, @Nullable R result) {
+        /** {@return a fate without a result} */
+        public static <R> Written<R> of(Fate fate) {
+            return new Written<>(fate, null);
+        }
+
+        /** {@return the writes of a response, which has no results at all, or one for each stored write} */
+        public static <A, R> List<Written<R>> join(List<Fate> fates, List<A> results, Function<A, R> convert) {
+            Iterator<A> next = results.iterator();
+            List<Written<R>> all = new ArrayList<>(fates.size());
+            for (Fate fate : fates) {
+                all.add(new Written<>(fate, fate == Fate.STORED && next.hasNext() ? convert.apply(next.next()) : null));
+            }
+            return all;
+        }
+    }
+
+    /** The outcome of one write of a batch. */
     enum Fate {
         /** A quorum has acknowledged the write. */
         STORED,

@@ -155,10 +155,12 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.BATCH_REPLICA_RESPONSE,
                     BatchReplicaResponse.class,
-                    (out, batch) -> out.setBatchReplicaResponse(
-                            Wire.BatchReplicaResponse.newBuilder().addAllConfirmed(batch.confirmed())),
+                    (out, batch) -> out.setBatchReplicaResponse(Wire.BatchReplicaResponse.newBuilder()
+                            .addAllConfirmed(batch.confirmed())
+                            .addAllSets(map(batch.sets(), set -> wrap(set)))),
                     Wire.Envelope::getBatchReplicaResponse,
-                    in -> new BatchReplicaResponse(in.getConfirmedList())),
+                    in -> new BatchReplicaResponse(
+                            in.getConfirmedList(), map(in.getSetsList(), set -> decodeSet(set)))),
             Row.of(
                     MessageCase.COORDINATE_PUT,
                     CoordinatePutRequest.class,
@@ -168,42 +170,28 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.COORDINATE_PUT_RESPONSE,
                     CoordinatePutResponse.class,
-                    (out, put) -> out.setCoordinatePutResponse(Wire.CoordinatePutResponse.newBuilder()
-                            .setFailure(FAILURES.indexOf(put.failure()))
-                            .setReason(put.reason())
-                            .setUnknown(put.outcome() == Outcome.UNKNOWN)
-                            .setRequired(put.required())
-                            .setAcknowledged(put.acknowledged())
-                            .addAllAnswers(map(put.answers(), ReplicaCodec::encode))
-                            .setDot(dot(put.dot()))
-                            .setTimestamp(put.timestamp())
-                            .setCurrent(optionalSet(put.current()))),
+                    (out, put) -> out.setCoordinatePutResponse(encodeResult(put)),
                     Wire.Envelope::getCoordinatePutResponse,
-                    in -> new CoordinatePutResponse(
-                            byNumber(FAILURES, in.getFailure(), CoordinatePutResponse.Failure.STORAGE),
-                            in.getReason(),
-                            in.getUnknown() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
-                            in.getRequired(),
-                            in.getAcknowledged(),
-                            map(in.getAnswersList(), ReplicaCodec::decode),
-                            dot(in.getDot()),
-                            in.getTimestamp(),
-                            optionalSet(in.getCurrent()))),
+                    ReplicaCodec::decodeResult),
             Row.of(
                     MessageCase.COORDINATE_BATCH,
                     CoordinateBatchRequest.class,
                     (out, batch) -> out.setCoordinateBatch(Wire.CoordinateBatchRequest.newBuilder()
-                            .addAllPuts(map(batch.puts(), put -> encode(put).build()))),
+                            .addAllPuts(map(batch.puts(), put -> encode(put).build()))
+                            .setForSingleCalls(!batch.isBulk())),
                     Wire.Envelope::getCoordinateBatch,
-                    in -> new CoordinateBatchRequest(map(in.getPutsList(), put -> decode(put)))),
+                    in -> new CoordinateBatchRequest(
+                            map(in.getPutsList(), put -> decode(put)), !in.getForSingleCalls())),
             Row.of(
                     MessageCase.COORDINATE_BATCH_RESPONSE,
                     CoordinateBatchResponse.class,
-                    (out, batch) -> out.setCoordinateBatchResponse(
-                            Wire.CoordinateBatchResponse.newBuilder().addAllFates(map(batch.fates(), FATES::indexOf))),
+                    (out, batch) -> out.setCoordinateBatchResponse(Wire.CoordinateBatchResponse.newBuilder()
+                            .addAllFates(map(batch.fates(), FATES::indexOf))
+                            .addAllResults(map(batch.results(), ReplicaCodec::encodeResult))),
                     Wire.Envelope::getCoordinateBatchResponse,
                     in -> new CoordinateBatchResponse(
-                            map(in.getFatesList(), number -> byNumber(FATES, number, Fate.UNKNOWN)))),
+                            map(in.getFatesList(), number -> byNumber(FATES, number, Fate.UNKNOWN)),
+                            map(in.getResultsList(), ReplicaCodec::decodeResult))),
             Row.of(
                     MessageCase.END_TURN,
                     EndTurnRequest.class,
@@ -410,16 +398,44 @@ final class ReplicaCodec {
         return Optional.of(dots.get(0));
     }
 
+    private static Wire.CoordinatePutResponse encodeResult(CoordinatePutResponse put) {
+        return Wire.CoordinatePutResponse.newBuilder()
+                .setFailure(FAILURES.indexOf(put.failure()))
+                .setReason(put.reason())
+                .setUnknown(put.outcome() == Outcome.UNKNOWN)
+                .setRequired(put.required())
+                .setAcknowledged(put.acknowledged())
+                .addAllAnswers(map(put.answers(), ReplicaCodec::encode))
+                .setDot(dot(put.dot()))
+                .setTimestamp(put.timestamp())
+                .setCurrent(optionalSet(put.current()))
+                .build();
+    }
+
+    private static CoordinatePutResponse decodeResult(Wire.CoordinatePutResponse in) {
+        return new CoordinatePutResponse(
+                byNumber(FAILURES, in.getFailure(), CoordinatePutResponse.Failure.STORAGE),
+                in.getReason(),
+                in.getUnknown() ? Outcome.UNKNOWN : Outcome.NOT_APPLIED,
+                in.getRequired(),
+                in.getAcknowledged(),
+                map(in.getAnswersList(), ReplicaCodec::decode),
+                dot(in.getDot()),
+                in.getTimestamp(),
+                optionalSet(in.getCurrent()));
+    }
+
     private static Wire.BatchReplicaRequest.Entry encodeEntry(BatchReplicaRequest.Entry entry) {
         return Wire.BatchReplicaRequest.Entry.newBuilder()
                 .setKey(wrap(entry.key()))
                 .setSet(wrap(entry.set()))
                 .setTruncated(wrap(entry.truncated()))
+                .setWantsSet(entry.wantsSet())
                 .build();
     }
 
     private static BatchReplicaRequest.Entry decodeEntry(Wire.BatchReplicaRequest.Entry in) {
         return new BatchReplicaRequest.Entry(
-                in.getKey().toByteArray(), decodeSet(in.getSet()), decodeContext(in.getTruncated()));
+                in.getKey().toByteArray(), decodeSet(in.getSet()), decodeContext(in.getTruncated()), in.getWantsSet());
     }
 }

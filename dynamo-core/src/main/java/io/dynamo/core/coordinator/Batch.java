@@ -21,6 +21,12 @@ public final class Batch {
     private final AtomicInteger awaitedLanes = new AtomicInteger(1);
 
     private final AtomicInteger uncommittedParts = new AtomicInteger();
+    private final boolean isBulk;
+
+    /** {@code isBulk} is false for a batch of single calls, whose latency matters. */
+    public Batch(boolean isBulk) {
+        this.isBulk = isBulk;
+    }
 
     /** The place of one lane in the batch. */
     public final class Share {
@@ -29,6 +35,10 @@ public final class Batch {
         private boolean hasPart; // confined to the lane
 
         private Share() {}
+
+        boolean isBulk() {
+            return isBulk;
+        }
 
         /** Lets the batch go on without waiting for this lane. Does nothing if the lane has added its part. */
         public void release() {

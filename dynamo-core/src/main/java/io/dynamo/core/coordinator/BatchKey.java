@@ -1,9 +1,11 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +16,8 @@ final class BatchKey {
     final int resultIndex;
     final StoredKey key;
     final PreferenceList list;
-    /** This node's versions. */
-    final VersionSet set;
+    /** This node's versions. If it has no copy, the first answer sets them, before the part reports. */
+    VersionSet set;
 
     final BatchReplicaRequest.Entry entry;
     /** The size of the entry in a message. */
@@ -29,6 +31,10 @@ final class BatchKey {
     int asked;
 
     boolean isDenied;
+
+    /** Whether a read that has asked all primaries has found them to differ. */
+    volatile boolean needsRepair;
+
     boolean hasQuorum;
 
     BatchKey(int resultIndex, StoredKey key, PreferenceList list, VersionSet set, BatchReplicaRequest.Entry entry) {
@@ -39,6 +45,14 @@ final class BatchKey {
         this.entry = entry;
         this.messageBytes =
                 (long) ENTRY_BYTES + entry.key().length + entry.set().encodedBytes();
+    }
+
+    /** Returns whether a primary has the same versions as all that have answered before. */
+    boolean agreesWith(VersionSet other) {
+        if (answers.confirmedBy.isEmpty()) {
+            set = other;
+        }
+        return set.context().equals(other.context());
     }
 
     /**
@@ -53,12 +67,27 @@ final class BatchKey {
 
         final List<ReplicaCall> confirmedBy;
         final List<String> confirmedIds;
+        final List<ReplicaAnswer> acknowledgements;
         private final List<Answers> successors = new ArrayList<>(1);
 
         Answers(List<Peer> primaries, List<ReplicaCall> confirmedBy) {
             this.primaries = primaries;
             this.confirmedBy = confirmedBy;
-            this.confirmedIds = confirmedBy.stream().map(call -> call.peer.id()).toList();
+            this.confirmedIds = new ArrayList<>(confirmedBy.size());
+            this.acknowledgements = new ArrayList<>(confirmedBy.size());
+            for (ReplicaCall call : confirmedBy) {
+                confirmedIds.add(call.peer.id());
+                acknowledgements.add(
+                        new ReplicaAnswer(call.peer.id(), ReplicaAnswer.Status.ACKNOWLEDGED, Duration.ZERO, ""));
+            }
+        }
+
+        long distanceNanos() {
+            long longest = 0;
+            for (ReplicaCall call : confirmedBy) {
+                longest = Math.max(longest, call.peer.distanceNanos());
+            }
+            return longest;
         }
 
         Answers with(ReplicaCall call) {

@@ -37,8 +37,9 @@ abstract class BatchPart<R> extends CoordinatedRequest {
      * @param asked how many primaries to ask at first, including this node
      * @param isSynced whether the replicas sync a write before they confirm it
      * @param isShortcut whether the batch ends after the failover delay, because single requests then do better
+     * @param isSampled whether a read awaits all primaries after its quorum, for read repair
      */
-    record Terms(Quorum.Kind kind, int required, int asked, boolean isSynced, boolean isShortcut) {}
+    record Terms(Quorum.Kind kind, int required, int asked, boolean isSynced, boolean isShortcut, boolean isSampled) {}
 
     final Terms terms;
     final List<BatchKey> keys = new ArrayList<>();
@@ -84,7 +85,7 @@ abstract class BatchPart<R> extends CoordinatedRequest {
 
     /**
      * Returns the preference list of a key if it can be batched, and otherwise null. That requires that the part has
-     * room and time, this node is a primary, all primaries are up, and the key is not traced. Its partition must
+     * room and time, all primaries are up, and the key is not traced. Its partition must
      * neither be moving to other nodes nor be recovering from data loss.
      */
     final @Nullable PreferenceList listIfBatchable(StoredKey key) {
@@ -98,7 +99,6 @@ abstract class BatchPart<R> extends CoordinatedRequest {
                 && hasRoomFor(0)
                 && slice.hasTime()
                 && routing == coordinator.routing()
-                && list.isPrimary(self.peer)
                 && routing.movingList(key.partition()) == null
                 && !coordinator.isRecovering(key.partition())
                 && !coordinator.events().isTraced(key);
@@ -148,6 +148,9 @@ abstract class BatchPart<R> extends CoordinatedRequest {
                 for (BatchKey key : keys) {
                     if (key.hasQuorum) {
                         results.set(key.resultIndex, resultOf(key));
+                        if (!share.isBulk()) {
+                            recordLoad(key.answers.distanceNanos());
+                        }
                     }
                 }
                 result.complete(results);

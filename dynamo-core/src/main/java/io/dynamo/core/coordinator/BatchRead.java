@@ -1,11 +1,13 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.api.Trace;
+import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.spi.StorageException;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
  * to other primaries, which confirm or deny that theirs is the same. If R primaries agree, the local record is the
  * result: a quorum read would return the same, and have nothing to repair. Otherwise the result for that key is empty,
  * and the caller falls back to a single-key read.
+ *
+ * <p>If this node is not a primary of a key, R primaries return their records instead, which must be the same.
  */
 final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
-    private static final int RECORD_BYTES_MAX = 16 << 10;
-
-    private final boolean asksAll;
+    private final ReadPlan plan;
     // False if the caller needs only the versions' metadata.
     private final boolean withValues;
 
@@ -29,22 +31,26 @@ final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
             StorePolicy store,
             ReadPlan plan,
             boolean withValues,
+            boolean isSampled,
             Batch.Share share,
             CompletableFuture<List<Optional<CoordinatedRead>>> result) {
-        super(coordinator, store, terms(plan.r(), plan.askAll(), withValues), plan.timeoutNanos(), share, result);
+        super(coordinator, store, terms(plan.r(), plan.askAll() || isSampled), plan.timeoutNanos(), share, result);
         this.withValues = withValues;
-        this.asksAll = plan.askAll();
+        this.plan = plan;
     }
 
-    private static Terms terms(int r, boolean asksAll, boolean withValues) {
+    private static Terms terms(int r, boolean asksAll) {
         int asked = asksAll ? Integer.MAX_VALUE : r;
-        return new Terms(Quorum.Kind.READ, r, asked, /* isSynced= */ false, /* isShortcut= */ withValues);
+        return new Terms(Quorum.Kind.READ, r, asked, /* isSynced= */ false, /* isShortcut= */ true, asksAll);
     }
 
     void start(List<StoredKey> keys) {
+        // Unless the quorums overlap, only the sequencer is sure to have the previous update.
+        StoreQuorum sizes = routing.quorum(store.name());
+        boolean needsSequencer = plan.isForUpdate() && plan.r() + sizes.w() <= sizes.n();
         for (StoredKey key : keys) {
             // Skips a staged record: a client must not see a version that may be lost.
-            PreferenceList list = listIfBatchable(key);
+            PreferenceList list = needsSequencer ? null : listIfBatchable(key);
             if (list != null
                     && !coordinator.replica().isStaged(key)
                     && coordinator
@@ -60,26 +66,53 @@ final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
     }
 
     private void addIfEligible(StoredKey key, PreferenceList list) {
+        if (!list.isPrimary(self.peer)) {
+            var asked = new BatchReplicaRequest.Entry(
+                    key.key(), VersionSet.EMPTY, CausalContext.EMPTY, /* wantsSet= */ true);
+            var _ = addKey(key, list, VersionSet.EMPTY, asked);
+            return;
+        }
         VersionSet own;
         try {
             own = load(key);
         } catch (StorageException e) {
             return; // A single read asks other replicas instead.
         }
-        // A single-key read also repairs replicas that answer after the quorum, which a batch does not. So if values
-        // are wanted, three cases are left to it: a read of all replicas, a large record, and a record that is not
-        // empty but has no value, which this node may have expired too early.
-        if (withValues && (asksAll || own.encodedBytes() > RECORD_BYTES_MAX || !(own.isEmpty() || own.hasValue()))) {
-            return;
+        if (isUsual(own)) {
+            var entry = new BatchReplicaRequest.Entry(
+                    key.key(), own.withoutVersions(), CausalContext.EMPTY, /* wantsSet= */ false);
+            addKey(key, list, own, entry).isStoredHere = true;
         }
-        var entry = new BatchReplicaRequest.Entry(key.key(), own.withoutVersions(), CausalContext.EMPTY);
-        addKey(key, list, own, entry).isStoredHere = true;
+    }
+
+    /**
+     * If values are wanted, two cases are left to a single-key read: a large record, and one that is not empty but has
+     * no value, which its replica may have expired too early.
+     */
+    private boolean isUsual(VersionSet set) {
+        return !withValues
+                || (set.encodedBytes() <= BatchReplicaResponse.RECORD_BYTES_MAX && (set.isEmpty() || set.hasValue()));
+    }
+
+    /** Read repair: a single-key read of all replicas merges the versions that differ, and writes them back. */
+    @Override
+    void onFinished() {
+        for (BatchKey key : keys) {
+            if (key.needsRepair) {
+                ReadPlan all = new ReadPlan(
+                        plan.r(), /* pr= */ 0, /* askAll= */ true, timing.retryBaseNanos(), /* trace= */ false);
+                coordinator.get(store, key.key, all, new CompletableFuture<>());
+            }
+        }
     }
 
     @Override
     Optional<CoordinatedRead> resultOf(BatchKey key) {
-        if (withValues) {
-            coordinator.stats().recordRead(store.name(), key.set.versions().size(), elapsedNanos());
+        if (!isUsual(key.set)) {
+            return Optional.empty();
+        }
+        if (withValues || !share.isBulk()) {
+            recordRead(key.key, key.set.versions().size());
         }
         return Optional.of(new CoordinatedRead(key.set, key.answers.confirmedIds, true, Trace.EMPTY, false));
     }

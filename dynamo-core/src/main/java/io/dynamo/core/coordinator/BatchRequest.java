@@ -6,6 +6,7 @@ import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.PendingRequest;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.runtime.Lane;
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
@@ -150,7 +151,8 @@ final class BatchRequest extends CoordinatedRequest {
             while (!isReadyNow && !isDecided && unanswered.isEmpty() && askOneMore()) {
                 // All answers are in, but do not suffice. A message that cannot be sent is answered at once.
             }
-            if ((unanswered.isEmpty() && uncommitted.isEmpty()) || (isReadyNow && terms.kind() == Quorum.Kind.READ)) {
+            if ((unanswered.isEmpty() && uncommitted.isEmpty())
+                    || (isReadyNow && terms.kind() == Quorum.Kind.READ && !terms.isSampled())) {
                 isDecided |= isReadyNow;
                 onClose();
                 return;
@@ -284,10 +286,12 @@ final class BatchRequest extends CoordinatedRequest {
                 replica.status = Status.ACKNOWLEDGED;
                 for (int i = 0; i < keys.size(); i++) {
                     BatchKey key = keys.get(i);
-                    if (answer.confirmed().get(i)) {
+                    VersionSet set = i < answer.sets().size() ? answer.sets().get(i) : VersionSet.EMPTY;
+                    if (answer.confirmed().get(i) && !key.isDenied && (!key.entry.wantsSet() || key.agreesWith(set))) {
                         key.answers = key.answers.with(replica);
                     } else if (!isWrite) {
                         key.isDenied = true; // A single read merges the versions, and repairs the replicas.
+                        key.needsRepair = terms.isSampled();
                     }
                 }
             }

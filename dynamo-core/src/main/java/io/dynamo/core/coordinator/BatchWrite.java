@@ -1,29 +1,34 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.api.DynamoException;
+import io.dynamo.api.Trace;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.RecordPolicy;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.replica.ReplicaRole;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.spi.StorageException;
 import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Written;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Coordinates the first attempts of several puts: {@linkplain Replica#mint mints} their versions, and waits until W
+ * Coordinates the first attempts of several puts and deletes: {@linkplain Replica#mint mints} their versions, and waits until W
  * primaries have acknowledged each of them (Dynamo §4.5).
  */
-final class BatchWrite extends BatchPart<Fate> {
+final class BatchWrite extends BatchPart<Written<CoordinatedWrite>> {
     private final RecordPolicy policy;
     private final boolean takesTurns;
+    private final Map<BatchKey, Write> writes = new LinkedHashMap<>();
     private volatile int uncommitted; // changed only on the lane
 
     BatchWrite(
@@ -31,23 +36,34 @@ final class BatchWrite extends BatchPart<Fate> {
             StorePolicy store,
             WritePlan plan,
             Batch.Share share,
-            CompletableFuture<List<Fate>> result) {
-        super(coordinator, store, terms(store, plan), plan.timeoutNanos(), share, result);
+            CompletableFuture<List<Written<CoordinatedWrite>>> result) {
+        super(coordinator, store, terms(store, plan, share.isBulk()), plan.timeoutNanos(), share, result);
         this.policy = terms.isSynced() ? store.policy().synced() : store.policy();
         this.takesTurns = plan.takesTurn();
     }
 
-    private static Terms terms(StorePolicy store, WritePlan plan) {
+    private record Write(Dot dot, long timestamp) {}
+
+    private static Terms terms(StorePolicy store, WritePlan plan, boolean isBulk) {
         // A batch shares one sync per replica, so all replicas sync if any has to.
         boolean isSynced = plan.durable() > 0 || store.syncsOne();
         int w = Math.max(plan.w(), plan.durable());
-        return new Terms(Quorum.Kind.WRITE, w, /* asked= */ Integer.MAX_VALUE, isSynced, /* isShortcut= */ false);
+        return new Terms(
+                Quorum.Kind.WRITE,
+                w,
+                /* asked= */ Integer.MAX_VALUE,
+                isSynced,
+                /* isShortcut= */ !isBulk,
+                /* isSampled= */ false);
     }
 
     void start(List<Map.Entry<StoredKey, WriteCommand>> puts) {
         for (Map.Entry<StoredKey, WriteCommand> put : puts) {
             PreferenceList list = listIfBatchable(put.getKey());
-            addResult(list != null ? mint(put.getKey(), list, put.getValue()) : Fate.NOT_APPLIED);
+            addResult(Written.of(
+                    list != null && list.isPrimary(self.peer)
+                            ? mint(put.getKey(), list, put.getValue())
+                            : Fate.NOT_APPLIED));
         }
         uncommitted = keys.size();
         submit();
@@ -66,20 +82,34 @@ final class BatchWrite extends BatchPart<Fate> {
                 return Fate.NOT_APPLIED; // A single update waits for its turn.
             }
             long keptBytes = stored.encodedBytes() - stored.valueBytesSeenBy(command.seen());
-            if (!hasRoomFor(keptBytes + Objects.requireNonNull(command.value()).length)) {
+            if (!hasRoomFor(keptBytes + command.contentBytes())) {
                 return Fate.NOT_APPLIED;
             }
             coordinator.checkMint(store, key, command);
             minted = coordinator
                     .replica()
-                    .mint(key, command, policy, ReplicaRole.PRIMARY, failure -> onCommitted(index, failure == null));
+                    .mint(
+                            key,
+                            WriteRequest.withTombstoneMetadata(coordinator.replica(), key, command),
+                            policy,
+                            ReplicaRole.PRIMARY,
+                            failure -> onCommitted(index, failure == null));
         } catch (StorageException | DynamoException e) {
             return Fate.NOT_APPLIED; // A single write finds another coordinator, or reports the failure.
         }
         if (!minted.truncated().isEmpty()) {
             coordinator.stats().recordTruncation();
         }
-        addKey(key, list, minted.set(), new BatchReplicaRequest.Entry(key.key(), minted.set(), minted.truncated()));
+        BatchKey added = addKey(
+                key,
+                list,
+                minted.set(),
+                new BatchReplicaRequest.Entry(key.key(), minted.set(), minted.truncated(), /* wantsSet= */ false));
+        writes.put(
+                added,
+                new Write(
+                        minted.dot(),
+                        Math.max(command.seenTimestamp(), minted.set().highestTimestamp())));
         return Fate.UNKNOWN;
     }
 
@@ -98,9 +128,13 @@ final class BatchWrite extends BatchPart<Fate> {
     }
 
     @Override
-    Fate resultOf(BatchKey key) {
+    Written<CoordinatedWrite> resultOf(BatchKey key) {
         recordWrite(key.key);
-        return Fate.STORED;
+        Write write = Objects.requireNonNull(writes.get(key));
+        return new Written<>(
+                Fate.STORED,
+                new CoordinatedWrite(
+                        write.dot, write.timestamp, self.peer.id(), key.answers.acknowledgements, Trace.EMPTY));
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.dynamo.core.coordinator;
 
 import io.dynamo.core.peer.Peer;
+import io.dynamo.core.peer.RoutingTable;
+import io.dynamo.core.ring.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the coordinators of a write that this node forwards: primaries first, then fallbacks (Dynamo §4.5, §4.6).
@@ -14,7 +17,7 @@ import java.util.stream.Stream;
  * deletes its copy of a key after handoff, and with it the counter that it used in the version vector. So it has to add
  * a new entry to the vector the next time that it coordinates a write of the key.
  */
-final class CoordinatorSelection {
+public final class CoordinatorSelection {
 
     private CoordinatorSelection() {}
 
@@ -35,6 +38,21 @@ final class CoordinatorSelection {
         ordered.remove(sequencer);
         ordered.addFirst(sequencer);
         return ordered.toArray(Peer[]::new);
+    }
+
+    /** Returns the primary that coordinates a write in a batch; this node if it is one, and null if none is up. Thread-safe. */
+    public static @Nullable Peer forBatch(RoutingTable routing, StoredKey key) {
+        PreferenceList list = PreferenceList.of(routing, key.store(), key.partition());
+        Peer best = null;
+        for (int rank = 0; rank < list.primaryCount(); rank++) {
+            Peer peer = list.peers()[rank];
+            if (peer.isSelf()) {
+                return peer;
+            } else if (peer.isUp() && (best == null || peer.cost() < best.cost())) {
+                best = peer;
+            }
+        }
+        return best;
     }
 
     private static boolean isHealthyOther(Peer peer) {

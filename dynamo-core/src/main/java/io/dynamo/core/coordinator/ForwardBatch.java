@@ -1,73 +1,110 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.Trace;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.replica.StorePolicy;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.MembershipProtocol.ProbeRequest;
+import io.dynamo.core.wire.MembershipProtocol.ProbeResponse;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Written;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Forwards the puts of a batch to their {@link Sequencer}, once. Without its answer, their outcomes are unknown. */
+/**
+ * Forwards the writes of a batch to one of their primaries, once. Without its answer, their outcomes are unknown. It
+ * waits for that answer as an update waits for its {@link Sequencer}: while the node is busy, but not if it has paused.
+ */
 final class ForwardBatch extends CoordinatedRequest {
 
-    private final Peer sequencer;
+    private final Peer primary;
+    private final SequencerWait wait;
     private final List<Map.Entry<StoredKey, WriteCommand>> puts;
     private final WritePlan plan;
-    private final CompletableFuture<List<Fate>> result;
+    private boolean isBulk;
+    private final CompletableFuture<List<Written<CoordinatedWrite>>> result;
 
     ForwardBatch(
             Coordinator coordinator,
             StorePolicy store,
-            Peer sequencer,
+            Peer primary,
             List<Map.Entry<StoredKey, WriteCommand>> puts,
             WritePlan plan,
-            CompletableFuture<List<Fate>> result) {
+            CompletableFuture<List<Written<CoordinatedWrite>>> result) {
         super(coordinator, store, plan.timeoutNanos(), /* recorder= */ null);
-        this.sequencer = sequencer;
+        this.primary = primary;
+        Peer[] members =
+                coordinator.routing().preferenceList(puts.getFirst().getKey().partition());
+        this.wait = new SequencerWait(primary, members, startNanos, plan, failoverNanos());
         this.puts = puts;
         this.plan = plan;
         this.result = result;
     }
 
-    void start() {
+    void start(boolean isBulk) {
+        this.isBulk = isBulk;
         requests.add(this);
         List<CoordinatePutRequest> forwarded = puts.stream()
                 .map(put -> new CoordinatePutRequest(
                         store.name(), put.getKey().key(), put.getValue(), plan.acks(), plan.sequencing()))
                 .toList();
-        boolean wasConnected = sequencer.isLinked();
-        if (send(sequencer, new CoordinateBatchRequest(forwarded))) {
-            wakeIn(timing.forwardNanos());
-        } else {
-            // The connection may have broken after it delivered the message.
-            end(Collections.nCopies(puts.size(), wasConnected ? Fate.UNKNOWN : Fate.NOT_APPLIED));
+        boolean wasConnected = primary.isLinked();
+        if (send(primary, new CoordinateBatchRequest(forwarded, isBulk))) {
+            wakeIn(wait.onSent(requests.nanoTime()));
+        } else { // The connection may have broken after it delivered the message.
+            endAll(wasConnected ? Fate.UNKNOWN : Fate.NOT_APPLIED);
         }
     }
 
     @Override
     protected void onResponse(Peer from, Message.Response response) {
+        if (response instanceof ProbeResponse) {
+            return;
+        }
         if (response instanceof CoordinateBatchResponse answer && answer.fates().size() == puts.size()) {
-            end(answer.fates());
+            for (int i = 0; i < puts.size(); i++) {
+                if (answer.fates().get(i) == Fate.STORED && !isBulk) {
+                    recordWrite(puts.get(i).getKey());
+                }
+            }
+            end(Written.join(answer.fates(), answer.results(), this::resultOf));
         } else {
             // Even a rejection proves nothing, as the network may deliver the message twice.
             onClose();
         }
     }
 
+    private @Nullable CoordinatedWrite resultOf(CoordinatePutResponse answer) {
+        return answer.dot()
+                .map(dot -> new CoordinatedWrite(dot, answer.timestamp(), primary.id(), answer.answers(), Trace.EMPTY))
+                .orElse(null);
+    }
+
+    /** The batch is never resent: a primary that has restarted could answer that a write is not applied, although it is. */
     @Override
     protected void onWake(long nowNanos) {
-        if (nowNanos >= deadlineNanos || !sequencer.isUp()) {
+        // The large batch of a bulk call may keep a healthy node from answering anything.
+        SequencerWait.Action action = isBulk ? SequencerWait.Action.PROBE : wait.onWake(nowNanos);
+        if (nowNanos >= deadlineNanos || !primary.isUp() || action == SequencerWait.Action.GIVE_UP) {
             onClose();
-        } else {
-            sequencer.requestProbe();
+        } else if (isBulk) {
+            primary.requestProbe();
             wakeIn(timing.forwardNanos());
+        } else {
+            if (action != SequencerWait.Action.WAIT) {
+                primary.recordRequest(nowNanos);
+                send(primary, new ProbeRequest(puts.getFirst().getKey().partition()));
+            }
+            wakeIn(wait.onSent(nowNanos));
         }
     }
 
@@ -78,11 +115,15 @@ final class ForwardBatch extends CoordinatedRequest {
 
     @Override
     public void onClose() {
-        end(Collections.nCopies(puts.size(), Fate.UNKNOWN));
+        endAll(Fate.UNKNOWN);
     }
 
-    private void end(List<Fate> fates) {
+    private void endAll(Fate fate) {
+        end(Collections.nCopies(puts.size(), Written.of(fate)));
+    }
+
+    private void end(List<Written<CoordinatedWrite>> results) {
         requests.remove(this);
-        result.complete(fates);
+        result.complete(results);
     }
 }

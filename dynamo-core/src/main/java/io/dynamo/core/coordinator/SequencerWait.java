@@ -1,5 +1,6 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.api.RequestOptions.Ticket;
 import io.dynamo.core.peer.Peer;
 import java.util.Arrays;
 
@@ -39,7 +40,8 @@ final class SequencerWait {
     /** {@code resendNanos} is the time in which an ordinary forwarded write is answered. */
     SequencerWait(Peer sequencer, Peer[] members, long startNanos, WritePlan plan, long resendNanos) {
         long leftNanos = plan.timeoutNanos();
-        long wholeNanos = leftNanos + plan.sequencing().ticket().orElseThrow().waitedNanos();
+        long wholeNanos =
+                leftNanos + plan.sequencing().ticket().map(Ticket::waitedNanos).orElse(0L);
         this.sequencer = sequencer;
         this.members = members;
         this.lateNanos = startNanos + Math.max(SequencerSelection.SILENCE_NANOS_MAX, resendNanos);

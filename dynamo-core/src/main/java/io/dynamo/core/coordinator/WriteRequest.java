@@ -139,7 +139,7 @@ final class WriteRequest extends QuorumRequest {
                 .replica()
                 .mint(
                         key,
-                        withTombstoneMetadata(),
+                        withTombstoneMetadata(coordinator.replica(), key, command),
                         policy(),
                         coordinator.primaries().role(key),
                         this::onLocalCommit);
@@ -155,11 +155,11 @@ final class WriteRequest extends QuorumRequest {
      * has none inherits the longest metadata of the tombstones that it replaces, so that the content which they removed
      * does not come back (ADR 0045).
      */
-    private WriteCommand withTombstoneMetadata() {
+    static WriteCommand withTombstoneMetadata(Replica replica, StoredKey key, WriteCommand command) {
         if (command.value() != null || command.tombstoneMetadata() != null) {
             return command;
         }
-        return coordinator.replica().peek(key).tombstoneMetadataSeenBy(command.seen()).stream()
+        return replica.peek(key).tombstoneMetadataSeenBy(command.seen()).stream()
                 .max(Comparator.comparingInt(tombstoneMetadata -> tombstoneMetadata.length))
                 .map(command::withTombstoneMetadata)
                 .orElse(command);

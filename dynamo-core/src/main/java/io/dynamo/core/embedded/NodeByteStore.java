@@ -58,6 +58,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -436,6 +438,20 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
+    public Function<String, ?> batchDestinations(RequestOptions options, boolean isWrite) {
+        RoutingTable routing = node.routing();
+        boolean ownsAll =
+                routing.preferenceList(0).length <= routing.quorum(store).n();
+        if (!isWrite || (ownsAll && options.ticket() == null)) {
+            return ByteStore.super.batchDestinations(options, isWrite);
+        }
+        var place = StoredKey.factory(store, services.partitions());
+        Function<StoredKey, Peer> coordinators = node.forwardedBatches().coordinators(options.ticket() != null);
+        // A key that is too long is refused when its batch is written.
+        return key -> key.length() > STORED_KEY_BYTES_MAX / 3 ? "" : coordinators.apply(place.apply(encodeKey(key)));
+    }
+
+    @Override
     public CompletableFuture<List<Optional<Head>>> readBatch(
             List<String> keys, boolean withValues, RequestOptions options, long leftNanos) {
         List<byte[]> encoded = keys.stream().map(this::encodeKey).toList();
@@ -445,7 +461,12 @@ final class NodeByteStore implements ByteStore {
         checkMode();
         long generation = services.stores().generation(store);
         return node.batches()
-                .read(store, placed, withValues, resolver.read(options, leftNanos, SessionGuarantee.NONE))
+                .read(
+                        store,
+                        placed,
+                        withValues,
+                        resolver.read(options, leftNanos, SessionGuarantee.NONE),
+                        options.isBulk())
                 .thenApply(found -> IntStream.range(0, keys.size())
                         .mapToObj(i -> found.get(i).map(read -> head(generation, encoded.get(i), read, withValues)))
                         .toList())
@@ -467,21 +488,56 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
-    public CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
+    public CompletableFuture<List<Written<WriteResult>>> writeBatch(
+            List<Put> puts, RequestOptions options, long leftNanos) {
         WritePlan plan = resolver.write(options, leftNanos);
+        boolean awaitsRemovals =
+                resolver.write(options, leftNanos, /* isRemoval= */ true).awaitsAll();
         long generation = services.stores().generation(store);
         List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>(puts.size());
+        BitSet isSent = new BitSet();
         var place = StoredKey.factory(store, services.partitions());
-        for (Put put : puts) {
+        for (int i = 0; i < puts.size(); i++) {
+            Put put = puts.get(i);
             byte[] key = encodeKey(put.key(), put.write());
             checkWrite(put.key(), put.write());
-            commands.add(Map.entry(place.apply(key), command(generation, key, put.write(), options)));
+            if (!(awaitsRemovals && put.write().isRemoval()) && !isTokenDelete(put.write(), generation, key)) {
+                isSent.set(i);
+                commands.add(Map.entry(place.apply(key), command(generation, key, put.write(), options)));
+            }
         }
         services.stores().ensureDefined(store, expectedMode);
-        CompletableFuture<List<Fate>> written = options.ticket() == null
-                ? node.batches().write(store, generation, commands, plan)
-                : node.batchesInTurn().write(store, generation, commands, plan);
-        return written.thenApply(fates -> observers.onBatchWrite(store, puts, fates));
+        return node.forwardedBatches()
+                .write(store, generation, commands, plan, options.isBulk())
+                .thenApply(written -> {
+                    List<Written<WriteResult>> results =
+                            new ArrayList<>(Collections.nCopies(puts.size(), Written.of(Fate.NOT_APPLIED)));
+                    for (int i = isSent.nextSetBit(0), sent = 0; i >= 0; i = isSent.nextSetBit(i + 1), sent++) {
+                        CoordinatedWrite done =
+                                options.isBulk() ? null : written.get(sent).result();
+                        var command = commands.get(sent);
+                        results.set(
+                                i,
+                                new Written<>(
+                                        written.get(sent).fate(),
+                                        done == null
+                                                ? null
+                                                : writeResult(
+                                                        generation,
+                                                        command.getKey().key(),
+                                                        command.getValue(),
+                                                        done)));
+                    }
+                    return observers.onBatchWrite(store, puts, results);
+                });
+    }
+
+    /** Returns whether a write is the delete of a document that still needs its {@link TokenDelete tombstone}. */
+    private boolean isTokenDelete(Write write, long generation, byte[] key) {
+        return write.value() == null
+                && write.tombstoneMetadata() == null
+                && !write.seen().isNone()
+                && verify(write, generation, key).hasDocument();
     }
 
     /** Refuses a value that is too large, and a caller's {@link WriteId} whose time is out of range. */

@@ -5,6 +5,7 @@ import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Head;
 import io.dynamo.spi.internal.ByteStore.Put;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.ByteStore.Written;
 import io.dynamo.spi.internal.KeyObserver;
 import java.util.List;
 import java.util.Optional;
@@ -52,16 +53,20 @@ public final class KeyObservers {
         return heads;
     }
 
-    /** Reports the puts that a batch may have applied, and returns {@code fates}. The others return as single puts. */
-    public List<Fate> onBatchWrite(String store, List<Put> puts, List<Fate> fates) {
+    /** Reports the puts that a batch may have applied, and returns {@code results}. The others return as single puts. */
+    public <R> List<Written<R>> onBatchWrite(String store, List<Put> puts, List<Written<R>> results) {
         if (!observers.isEmpty()) {
             for (int i = 0; i < puts.size(); i++) {
-                if (fates.get(i) != Fate.NOT_APPLIED) {
-                    report(store, puts.get(i).key(), /* reads= */ 0, /* writes= */ 1);
+                if (results.get(i).fate() != Fate.NOT_APPLIED) {
+                    report(
+                            store,
+                            puts.get(i).key(),
+                            /* reads= */ 0,
+                            1 + puts.get(i).coalescedCalls());
                 }
             }
         }
-        return fates;
+        return results;
     }
 
     private void report(String store, String key, int reads, int writes) {

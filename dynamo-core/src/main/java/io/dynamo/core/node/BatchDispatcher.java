@@ -1,7 +1,9 @@
 package io.dynamo.core.node;
 
+import io.dynamo.api.UnavailableException;
 import io.dynamo.core.coordinator.Batch;
 import io.dynamo.core.coordinator.CoordinatedRead;
+import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
@@ -11,11 +13,13 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Scatter;
-import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Written;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -23,6 +27,8 @@ import java.util.function.Function;
  * Thread-safe.
  */
 public final class BatchDispatcher {
+    private static final long STUCK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final NodeServices services;
     private final LocalRequests requests;
     private final NodeLanes lanes;
@@ -35,14 +41,15 @@ public final class BatchDispatcher {
 
     /** Reads many keys, as {@link Coordinator#readBatch} does. The keys of a lane that fails get empty results. */
     public CompletableFuture<List<Optional<CoordinatedRead>>> read(
-            String store, List<StoredKey> keys, boolean withValues, ReadPlan plan) {
+            String store, List<StoredKey> keys, boolean withValues, ReadPlan plan, boolean isBulk) {
         return byLane(
+                isBulk,
                 keys,
                 key -> key,
                 (lane, part, share) -> requests.runOn(
                         lane,
                         plan.timeoutNanos(),
-                        plan.isForClient(),
+                        stuckLimitNanos(plan.timeoutNanos(), plan.isForClient(), isBulk),
                         /* isWrite= */ false,
                         result -> lane.coordinator()
                                 .readBatch(lane.services().policy(store), part, withValues, plan, share, result)),
@@ -53,16 +60,21 @@ public final class BatchDispatcher {
      * Writes many keys, as {@link Coordinator#writeBatch} does. The writes are refused if the store has been dropped
      * since the caller saw {@code generation}.
      */
-    public CompletableFuture<List<Fate>> write(
-            String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {
+    public CompletableFuture<List<Written<CoordinatedWrite>>> write(
+            String store,
+            long generation,
+            List<Map.Entry<StoredKey, WriteCommand>> puts,
+            WritePlan plan,
+            boolean isBulk) {
         long deadlineNanos = services.runtime().nanoTime() + plan.timeoutNanos();
         return byLane(
+                isBulk,
                 puts,
                 Map.Entry::getKey,
                 (lane, part, share) -> requests.runOn(
                         lane,
                         deadlineNanos - services.runtime().nanoTime(),
-                        plan.isForClient(),
+                        stuckLimitNanos(plan.timeoutNanos(), plan.isForClient(), isBulk),
                         /* isWrite= */ true,
                         result -> {
                             if (requests.isDropped(store, generation)) {
@@ -71,7 +83,13 @@ public final class BatchDispatcher {
                                 lane.coordinator().writeBatch(lane.services().policy(store), part, plan, share, result);
                             }
                         }),
-                Failures::fateAfter);
+                failure -> Written.of(Failures.fateAfter(failure)));
+    }
+
+    /** A stuck lane must not hold up the single calls whose keys are on other lanes. */
+    static long stuckLimitNanos(long timeoutNanos, boolean isForClient, boolean isBulk) {
+        long nanos = LocalRequests.stuckLimitNanos(timeoutNanos, isForClient);
+        return isBulk ? nanos : Math.min(nanos, STUCK_NANOS);
     }
 
     private int laneOf(int partition) {
@@ -84,11 +102,17 @@ public final class BatchDispatcher {
     }
 
     private <T, R> CompletableFuture<List<R>> byLane(
+            boolean isBulk,
             List<T> items,
             Function<T, StoredKey> keyOf,
             PartStarter<T, R> starter,
             Function<Throwable, R> resultOfFailure) {
-        Batch batch = new Batch();
+        if (!isBulk && services.readLatency().isSlow()) {
+            // Each call would wait for the disk reads of all others.
+            return CompletableFuture.completedFuture(Collections.nCopies(
+                    items.size(), resultOfFailure.apply(new UnavailableException("the disk is slow"))));
+        }
+        Batch batch = new Batch(isBulk);
         CompletableFuture<List<R>> results = Scatter.gather(
                 items,
                 item -> laneOf(keyOf.apply(item).partition()),

@@ -1,6 +1,8 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
+import io.dynamo.core.coordinator.CoordinatorSelection;
 import io.dynamo.core.coordinator.SequencerSelection;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.peer.Caller;
@@ -11,20 +13,24 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Scatter;
-import io.dynamo.spi.internal.ByteStore;
-import io.dynamo.spi.internal.ByteStore.Fate;
-import java.util.LinkedHashMap;
+import io.dynamo.spi.internal.ByteStore.Written;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Takes the puts of a batch that take turns to the sequencers of their keys, and serves those of other nodes. Thread-safe. */
+/**
+ * Takes the writes of a batch to their coordinators, and serves those of other nodes. An update goes to its sequencer,
+ * and any other write to this node if it is a primary, or else to the fastest one. Thread-safe.
+ */
 public final class BatchForwarding {
 
     private static final int REMEMBERED_BATCHES_MAX = 1_024;
@@ -34,16 +40,6 @@ public final class BatchForwarding {
     private final NodeLanes lanes;
     private final BatchDispatcher local;
     private final Supplier<RoutingTable> routing;
-
-    /** The puts of one message, or those that this node coordinates. */
-    private static final class Part {
-        final Peer sequencer;
-        int bytes;
-
-        Part(Peer sequencer) {
-            this.sequencer = sequencer;
-        }
-    }
 
     BatchForwarding(
             NodeServices services,
@@ -71,50 +67,52 @@ public final class BatchForwarding {
         }
     }
 
-    /** Writes many keys like {@link BatchDispatcher#write}, but each at its sequencer. */
-    public CompletableFuture<List<Fate>> write(
-            String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {
+    /** Returns the node that coordinates the write of each key, as far as this node knows now. */
+    public Function<StoredKey, Peer> coordinators(boolean takesTurn) {
         RoutingTable table = routing.get();
         Peer self = lanes.all().getFirst().services().self();
         long nowNanos = services.runtime().nanoTime();
-        Map<String, Part> latest = new LinkedHashMap<>();
+        return key -> Objects.requireNonNullElse(
+                takesTurn ? SequencerSelection.likely(table, key, nowNanos) : CoordinatorSelection.forBatch(table, key),
+                self);
+    }
+
+    /** Writes many keys like {@link BatchDispatcher#write}, but each at its coordinator. They must fit into one message. */
+    public CompletableFuture<List<Written<CoordinatedWrite>>> write(
+            String store,
+            long generation,
+            List<Map.Entry<StoredKey, WriteCommand>> puts,
+            WritePlan plan,
+            boolean isBulk) {
+        Function<StoredKey, Peer> coordinators =
+                coordinators(plan.sequencing().ticket().isPresent());
         return Scatter.gather(
                 puts,
-                put -> partOf(
-                        put,
-                        Objects.requireNonNullElse(SequencerSelection.likely(table, put.getKey(), nowNanos), self),
-                        latest),
-                (part, its) -> part.sequencer.isSelf()
-                        ? local.write(store, generation, its, plan)
-                        : forward(part.sequencer, store, generation, its, plan),
-                Failures::fateAfter);
+                put -> coordinators.apply(put.getKey()),
+                (peer, its) -> peer.isSelf()
+                        ? local.write(store, generation, its, plan, isBulk)
+                        : forward(peer, store, generation, its, plan, isBulk),
+                failure -> Written.of(Failures.fateAfter(failure)));
     }
 
-    /** Adds a put to the latest message for its sequencer, or to a new one if that is full. */
-    private static Part partOf(Map.Entry<StoredKey, WriteCommand> put, Peer sequencer, Map<String, Part> latest) {
-        Part part = latest.get(sequencer.id());
-        if (part == null || (part.bytes >= ByteStore.BATCH_BYTES_MAX && !sequencer.isSelf())) {
-            part = new Part(sequencer);
-            latest.put(sequencer.id(), part);
-        }
-        int valueBytes = Objects.requireNonNull(put.getValue().value()).length;
-        part.bytes += ByteStore.batchedBytes("", put.getKey().bytes().length + valueBytes);
-        return part;
-    }
-
-    private CompletableFuture<List<Fate>> forward(
-            Peer to, String store, long generation, List<Map.Entry<StoredKey, WriteCommand>> puts, WritePlan plan) {
+    private CompletableFuture<List<Written<CoordinatedWrite>>> forward(
+            Peer to,
+            String store,
+            long generation,
+            List<Map.Entry<StoredKey, WriteCommand>> puts,
+            WritePlan plan,
+            boolean isBulk) {
         NodeLane lane = lanes.of(puts.getFirst().getKey().partition());
         return requests.runOn(
                 lane,
                 plan.timeoutNanos(),
-                plan.isForClient(),
+                BatchDispatcher.stuckLimitNanos(plan.timeoutNanos(), plan.isForClient(), isBulk),
                 /* isWrite= */ true,
                 result -> {
                     if (requests.isDropped(store, generation)) {
                         result.completeExceptionally(Coordinator.dropped(store));
                     } else {
-                        lane.coordinator().forwardBatch(lane.services().policy(store), to, puts, plan, result);
+                        lane.coordinator().forwardBatch(lane.services().policy(store), to, puts, plan, isBulk, result);
                     }
                 });
     }
@@ -126,7 +124,16 @@ public final class BatchForwarding {
                 .map(put -> Map.entry(place.apply(put.key()), put.write()))
                 .toList();
         WritePlan plan = WritePlan.of(request.puts().getFirst(), caller);
-        var _ = local.write(store, services.stores().generation(store), puts, plan)
-                .thenAccept(fates -> caller.reply(new CoordinateBatchResponse(fates)));
+        var _ = local.write(store, services.stores().generation(store), puts, plan, request.isBulk())
+                .thenAccept(written -> {
+                    List<CoordinatePutResponse> results = new ArrayList<>();
+                    for (Written<CoordinatedWrite> each : written) {
+                        if (each.result() != null && !request.isBulk()) {
+                            results.add(ReplicaRequestHandler.succeeded(each.result()));
+                        }
+                    }
+                    caller.reply(new CoordinateBatchResponse(
+                            written.stream().map(Written::fate).toList(), results));
+                });
     }
 }

@@ -63,7 +63,7 @@ public final class LocalRequests {
         return runOn(
                 lane,
                 plan.timeoutNanos(),
-                plan.isForClient(),
+                stuckLimitNanos(plan.timeoutNanos(), plan.isForClient()),
                 /* isWrite= */ false,
                 result -> lane.coordinator().get(policy, storedKey, plan, result));
     }
@@ -111,7 +111,7 @@ public final class LocalRequests {
         return runOn(
                 lane,
                 timeoutNanos,
-                /* isForClient= */ false,
+                /* stuckLimitNanos= */ timeoutNanos,
                 /* isWrite= */ false,
                 result -> lane.coordinator().getFromAll(storedKey, timeoutNanos, result));
     }
@@ -130,7 +130,7 @@ public final class LocalRequests {
         return runOn(
                 lane,
                 plan.timeoutNanos(),
-                plan.isForClient(),
+                stuckLimitNanos(plan.timeoutNanos(), plan.isForClient()),
                 /* isWrite= */ true,
                 result -> {
                     if (isDropped(store, generation)) {
@@ -189,7 +189,7 @@ public final class LocalRequests {
         return runOn(
                 lane,
                 plan.timeoutNanos(),
-                plan.isForClient(),
+                stuckLimitNanos(plan.timeoutNanos(), plan.isForClient()),
                 /* isWrite= */ false,
                 result -> lane.coordinator().scan(policy, request, plan, result));
     }
@@ -201,14 +201,14 @@ public final class LocalRequests {
     <T> CompletableFuture<T> runOn(
             NodeLane lane,
             long timeoutNanos,
-            boolean isForClient,
+            long stuckLimitNanos,
             boolean isWrite,
             Consumer<CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         if (!checkOpen(result)) {
             return result;
         }
-        long stuckLimitNanos = isForClient ? timeoutNanos / CLIENT_STUCK_DIVISOR : timeoutNanos;
+
         if (LaneWatchdog.isStuck(lane.lane(), stuckLimitNanos)) {
             result.completeExceptionally(stuck(Outcome.NOT_APPLIED));
             return result;
@@ -245,6 +245,11 @@ public final class LocalRequests {
                             stuck(isClaimed.getAndSet(true) ? outcome : Outcome.NOT_APPLIED)));
         }
         return result;
+    }
+
+    /** Returns how long a request waits for a lane that is stuck. */
+    static long stuckLimitNanos(long timeoutNanos, boolean isForClient) {
+        return isForClient ? timeoutNanos / CLIENT_STUCK_DIVISOR : timeoutNanos;
     }
 
     private UnavailableException stuck(Outcome outcome) {

@@ -271,13 +271,18 @@ final class ReplicaRequestHandler {
             batch.answer(index, /* isConfirmed= */ false);
             return;
         }
-        CausalContext expected = batch.request.entries().get(index).set().context();
+        BatchReplicaRequest.Entry entry = batch.request.entries().get(index);
+        CausalContext expected = entry.set().context();
         Runnable emitServed = servedEventEmitter(batch.caller, key);
         replica.read(key, (set, _) -> {
             if (set != null) {
                 emitServed.run();
             }
-            batch.answer(index, set != null && expected.equals(set.context()));
+            if (set != null && entry.wantsSet()) {
+                batch.answer(index, set);
+            } else {
+                batch.answer(index, set != null && expected.equals(set.context()));
+            }
         });
     }
 
@@ -393,7 +398,7 @@ final class ReplicaRequestHandler {
     }
 
     /** Builds a success response. Its reason, outcome and two quorum counts describe failures, and are placeholders. */
-    private static CoordinatePutResponse succeeded(CoordinatedWrite done) {
+    static CoordinatePutResponse succeeded(CoordinatedWrite done) {
         return new CoordinatePutResponse(
                 Failure.NONE, "", Outcome.NOT_APPLIED, 0, 0, done.answers(), Optional.of(done.dot()), done.timestamp());
     }

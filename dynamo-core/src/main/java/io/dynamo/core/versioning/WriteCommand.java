@@ -45,6 +45,11 @@ public record WriteCommand(
         return value == null ? NodeEvent.Operation.DELETE : NodeEvent.Operation.PUT;
     }
 
+    /** Returns the length of the value, or of the metadata of a tombstone. */
+    public int contentBytes() {
+        return value != null ? value.length : tombstoneMetadata != null ? tombstoneMetadata.length : 0;
+    }
+
     public boolean isRetry() {
         return attempt.isRetry();
     }

@@ -134,14 +134,17 @@ public final class ReplicaProtocol {
     public record PutReplicaResponse(boolean isHint) implements Message.Response {}
 
     /**
-     * Forwards the puts of a batch to their sequencer. They have the same store and quorum, and none is a retry.
+     * Forwards the writes of a batch to a primary. They have the same store and quorum, and none is a retry.
      * The key of the first one selects the lane that receives them.
+     *
+     * @param isBulk whether they belong to a bulk call, which needs no results
      */
-    public record CoordinateBatchRequest(List<CoordinatePutRequest> puts) implements Message.KeyRequest {
+    public record CoordinateBatchRequest(List<CoordinatePutRequest> puts, boolean isBulk)
+            implements Message.KeyRequest {
         public CoordinateBatchRequest {
             puts = List.copyOf(puts);
-            if (puts.isEmpty() || puts.stream().anyMatch(put -> put.write().value() == null)) {
-                throw new IllegalArgumentException("a batch without puts, or with a delete");
+            if (puts.isEmpty()) {
+                throw new IllegalArgumentException("a batch without puts");
             }
         }
 
@@ -160,10 +163,17 @@ public final class ReplicaProtocol {
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record EndTurnRequest(String store, byte[] key, long caller) implements Message.KeyRequest {}
 
-    /** Answers a forwarded batch, with one element per put. */
-    public record CoordinateBatchResponse(List<Fate> fates) implements Message.Response {
+    /**
+     * Answers a forwarded batch.
+     *
+     * @param fates one per put
+     * @param results none, or one per stored put
+     */
+    public record CoordinateBatchResponse(List<Fate> fates, List<CoordinatePutResponse> results)
+            implements Message.Response {
         public CoordinateBatchResponse {
             fates = List.copyOf(fates);
+            results = List.copyOf(results);
         }
     }
 
@@ -180,19 +190,30 @@ public final class ReplicaProtocol {
             entries = List.copyOf(entries);
         }
 
-        /** One key, with the fields of a {@link PutReplicaRequest}. */
+        /**
+         * One key, with the fields of a {@link PutReplicaRequest}.
+         *
+         * @param wantsSet whether a read asks for the primary's versions, because its coordinator has no copy
+         */
         @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-        public record Entry(byte[] key, VersionSet set, CausalContext truncated) {}
+        public record Entry(byte[] key, VersionSet set, CausalContext truncated, boolean wantsSet) {}
     }
 
     /**
      * Answers a batch.
      *
      * @param confirmed one flag per entry. For a write, it means that the write is acknowledged; an unconfirmed write
-     *     may still be applied. For a read, it means that the primary has seen no write that the entry's context lacks
+     *     may still be applied. For a read, it means that the primary has seen no write that the entry's context lacks,
+     *     or that it returns its versions
+     * @param sets one per entry if any wants its versions, and otherwise none. An older node never sends any, and
+     *     confirms such an entry only if it has no versions
      */
-    public record BatchReplicaResponse(List<Boolean> confirmed) implements Message.Response {
+    public record BatchReplicaResponse(List<Boolean> confirmed, List<VersionSet> sets) implements Message.Response {
+        /** The size of the largest record that a batch returns. */
+        public static final int RECORD_BYTES_MAX = 16 << 10;
+
         public BatchReplicaResponse {
+            sets = List.copyOf(sets);
             confirmed = List.copyOf(confirmed);
         }
     }

@@ -8,23 +8,24 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
+import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteIdException;
 import io.dynamo.internal.operation.AcceptedCall;
-import io.dynamo.internal.operation.BatchWindow;
+import io.dynamo.internal.operation.BulkWindow;
 import io.dynamo.internal.operation.Environment;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
+import io.dynamo.internal.operation.RequestWindow;
+import io.dynamo.internal.operation.RetryPolicy;
 import io.dynamo.internal.operation.StoreHandle;
-import io.dynamo.internal.operation.WriteWindow;
 import io.dynamo.internal.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -35,23 +36,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one asynchronous operation for each of many keys, as fast as the cluster accepts them. {@link BulkCall} or
  * {@link PatientLoad} supplies the tasks, and calls {@link #advance} until the call ends.
  *
- * <p><b>Window.</b> Starting all operations at once would overload the cluster, and no fixed limit suits every cluster
- * and value size. As in TCP's congestion control, the number of single operations in flight is limited by a window that
- * grows a little with each success, and is halved with each retry. Keys in batches (requests for many keys at once)
- * count towards the {@link BatchWindow} of the node or client instead.
+ * <p><b>Window.</b> Starting all operations at once would overload the cluster, so a {@link BulkWindow} limits them.
+ * They are ordinary operations, whose requests share batches like those of any concurrent calls.
  *
- * <p><b>Attempts.</b> A key is first offered to a batch, and becomes a single operation unless the batch succeeds. An
- * attempt that is rejected as overloaded is repeated for as long as the call lasts. One that gets no quorum or no
- * response is retried once, under the same write id if its outcome is unknown, so that it is applied only once. A
- * put whose id has expired by then starts again. Any other {@link DynamoException} is final for its key. Retries start before new entries. A <em>patient</em> call
- * repeats every transient failure until it stalls, and its tasks keep their write ids themselves.
+ * <p><b>Attempts.</b> An attempt that is rejected as overloaded is repeated for as long as the call lasts. After one
+ * that gets no quorum or no response, the key's {@link RetryPolicy} decides. It allows one retry, or any number in a
+ * <em>patient</em> call. If the outcome is unknown, the retry has the same write id, so that it is applied only once. A
+ * put whose id has expired by then starts again. Any other {@link DynamoException} is final for its key. Retries start
+ * before new entries.
  *
  * <p><b>Order.</b> A key is <em>open</em> from its first attempt until its final result. The source pauses at a second
  * entry for an open key, so a retry of the earlier entry cannot overtake the later one.
@@ -64,16 +62,10 @@ import org.jspecify.annotations.Nullable;
  * outside the lock. An operation that ends only adds its result to a queue and wakes the advancing thread.
  */
 public final class Bulk {
-    private static final int WINDOW_INITIAL = 32;
-    // Leaves half of the permits for asynchronous writes to the application's other calls.
-    private static final int WINDOW_MAX = WriteWindow.WRITES_MIN / 2;
-    // Before a stall, the window is widened once to this size, to probe whether other keys can still succeed.
-    private static final int WINDOW_PROBE = 8;
-    private static final double WINDOW_GROWTH = 1.0 / 8;
+    private static final int TRIES = 2;
     // The two attempts of an unreachable key take two timeouts. That key alone must not stall the call.
     private static final int STALL_TIMEOUTS = 3;
-    // A batch is fast if it takes less than a quarter of the timeout.
-    private static final int FAST_BATCH_DIVISOR = 4;
+
     private static final long PROCESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
     final NodeRuntime runtime;
@@ -87,7 +79,7 @@ public final class Bulk {
     private final Option[] options;
     private final long timeoutNanos;
     private final Iterator<Task> source;
-    /** Starts the batch that is collecting keys, because no more can join it for now. */
+    /** Sends the requests that wait for a batch, because no more can join it for now. */
     private final Runnable flush;
 
     /** The keys that are in flight or wait for another attempt. */
@@ -95,8 +87,7 @@ public final class Bulk {
 
     private final Queue<Retry> retries = new ArrayDeque<>();
     private final Map<String, DynamoException> failures = new LinkedHashMap<>();
-    private final BatchWindow batchWindow;
-    private final DynamoException notSent = new UnavailableException("the call ended before this entry was written");
+    private final BulkWindow window;
     /** The results of the operations that have ended, as tasks that {@link #processResults} runs under the lock. */
     private final Queue<Runnable> pendingResults = new ConcurrentLinkedQueue<>();
 
@@ -109,8 +100,6 @@ public final class Bulk {
     /** The exception that ends the whole call, such as one from the source or the codec. */
     private @Nullable Throwable fatalFailure;
 
-    private double window;
-    private int keysInBatches;
     private long openBytes;
     /** Whether an operation has failed since the last success. */
     private boolean isFailing;
@@ -121,7 +110,7 @@ public final class Bulk {
     private long successes;
     /** When the call last made progress. It is moved forward after a long wait for the source, which is no stall. */
     private long progressNanos;
-    /** Whether the window has been widened to {@link #WINDOW_PROBE} since the last success. */
+    /** Whether the window has been {@linkplain BulkWindow#probe widened} since the last success. */
     private boolean hasProbed;
     /** The pause that the latest retry has asked for. It applies only if nothing else is in flight. */
     private long pauseNanos;
@@ -129,20 +118,10 @@ public final class Bulk {
     /**
      * The work for one key.
      *
-     * @param single starts the operation of the key
-     * @param joinBatch offers the key to a {@link BatchReader} or a {@link io.dynamo.internal.update.BatchWriter}
-     *     instead, and returns empty if no batch accepts it
-     * @param valueBytes the size of the value
+     * @param start starts the operation of the key with the given options
+     * @param valueBytes the size of the value; 0 if it is unknown
      */
-    public record Task(
-            String key,
-            Function<Option[], CompletionStage<?>> single,
-            Supplier<Optional<CompletableFuture<Boolean>>> joinBatch,
-            int valueBytes) {
-        static Task unbatched(String key, Function<Option[], CompletionStage<?>> single) {
-            return new Task(key, single, Optional::empty, /* valueBytes= */ 0);
-        }
-    }
+    public record Task(String key, Function<Option[], CompletionStage<?>> start, int valueBytes) {}
 
     /**
      * The bounds of a call.
@@ -155,7 +134,9 @@ public final class Bulk {
     record Limits(long timeoutNanos, OptionalLong patienceNanos, int keysMax, long bytesMax) {
         static Limits of(StoreHandle<?> store, Verb verb, Option... options) {
             long timeoutNanos = store.bytes().timeoutNanos(RequestOptions.of(verb, options), verb != Verb.GET_ALL);
-            return new Limits(timeoutNanos, OptionalLong.empty(), Integer.MAX_VALUE, Long.MAX_VALUE);
+            // The values that updates read count towards no limit in bytes.
+            int keysMax = verb == Verb.UPDATE_ALL ? RequestWindow.WRITES_MIN : Integer.MAX_VALUE;
+            return new Limits(timeoutNanos, OptionalLong.empty(), keysMax, Long.MAX_VALUE);
         }
 
         boolean isPatient() {
@@ -163,25 +144,16 @@ public final class Bulk {
         }
     }
 
-    private enum Stage {
-        /** The first attempt, and the only one that may join a batch. */
-        FIRST,
-        /** The first single operation, after a batch has left the key untouched. */
-        AFTER_BATCH,
-        /** A repetition after overload or in a patient call, which does not use up the key's one retry. */
-        REPEATED,
-        /** The retry after too few replicas or no node has responded. */
-        LAST
-    }
-
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Attempt(Task task, Option[] options, Stage stage) {
+    private record Attempt(Task task, Option[] options, RetryPolicy policy) {
         String key() {
             return task.key();
         }
 
-        Attempt atStage(Stage next) {
-            return new Attempt(task, options, next);
+        /** Returns the next attempt. If the write may be applied, it is retried under the same id. */
+        Attempt after(DynamoException failure) {
+            Optional<WriteId> id = failure.writeId().filter(_ -> failure.outcome() == Outcome.UNKNOWN);
+            return id.isEmpty() ? this : new Attempt(task, with(options, Option.retryOf(id.get())), policy);
         }
     }
 
@@ -212,14 +184,16 @@ public final class Bulk {
         this.name = verb + " " + store;
         this.verb = verb;
         this.limits = limits;
-        // Reads start at full speed: one that times out is simply retried, whereas a write gets an unknown outcome.
-        this.window = verb == Verb.GET_ALL || limits.isPatient() ? windowMax() : WINDOW_INITIAL;
-        this.options = options.clone();
+        this.options = with(options, RequestOptions.inBulk());
         this.timeoutNanos = Math.min(limits.timeoutNanos(), Long.MAX_VALUE / STALL_TIMEOUTS);
         this.stallNanos = limits.patienceNanos().orElse(timeoutNanos * STALL_TIMEOUTS);
         this.source = source;
         this.flush = flush;
-        this.batchWindow = verb == Verb.GET_ALL ? environment.readBatches : environment.writeBatches;
+        this.window = limits.isPatient()
+                ? BulkWindow.ofSize(limits.keysMax(), timeoutNanos)
+                : verb == Verb.GET_ALL
+                        ? BulkWindow.forReads(environment, timeoutNanos)
+                        : BulkWindow.forWrites(environment, timeoutNanos);
         this.progressNanos = runtime.nanoTime();
         this.call = environment.accept(name, /* isNested= */ false, /* retried= */ null);
     }
@@ -327,8 +301,14 @@ public final class Bulk {
         return Optional.empty();
     }
 
-    private int windowMax() {
-        return limits.isPatient() ? limits.keysMax() : WINDOW_MAX;
+    private static Option[] with(Option[] options, Option another) {
+        Option[] all = Arrays.copyOf(options, options.length + 1);
+        all[options.length] = another;
+        return all;
+    }
+
+    private Attempt firstAttempt(Task task) {
+        return new Attempt(task, options, new RetryPolicy(limits.isPatient() ? RetryPolicy.UNLIMITED : TRIES));
     }
 
     private int inFlight() {
@@ -340,17 +320,9 @@ public final class Bulk {
     }
 
     private synchronized boolean mayBegin() {
-        boolean isEnding = fatalFailure != null;
-        // After a fatal failure, only entries that a batch has handed back unwritten may still start.
-        boolean mustStillWrite =
-                !retries.isEmpty() && retries.element().attempt().stage() == Stage.AFTER_BATCH;
-        boolean hasSingleRoom = inFlight() - keysInBatches < (int) window;
-        // A new entry opens a key and may join a batch, whereas a retry does neither.
-        boolean hasRoom = !retries.isEmpty()
-                || (openKeys.size() < limits.keysMax()
-                        && openBytes < limits.bytesMax()
-                        && batchWindow.hasRoom(keysInBatches, (int) window));
-        return !isStopped && (!isEnding || mustStillWrite) && !isStalled() && hasSingleRoom && hasRoom;
+        // A new entry opens a key, whereas a retry does not.
+        boolean hasRoom = !retries.isEmpty() || (openKeys.size() < limits.keysMax() && openBytes < limits.bytesMax());
+        return !isStopped && fatalFailure == null && !isStalled() && hasRoom && window.hasRoom(inFlight());
     }
 
     /** Starts retries and new entries until a window is full, or the next entry has to wait. */
@@ -361,47 +333,18 @@ public final class Bulk {
             // The application's stream may be endless, so it is not read after a close.
             if (needsEntry() && !((verb == Verb.PUT_ALL || verb == Verb.UPDATE_ALL) && environment.isClosed())) {
                 isSourceExhausted = !source.hasNext();
-                heldEntry = isSourceExhausted ? null : new Attempt(source.next(), options, Stage.FIRST);
+                heldEntry = isSourceExhausted ? null : firstAttempt(source.next());
             }
             Attempt attempt = nextAttempt(runtime.nanoTime() - startNanos);
             if (attempt == null) {
                 return;
             }
-            Optional<CompletableFuture<Boolean>> joined =
-                    attempt.stage() == Stage.FIRST ? attempt.task().joinBatch().get() : Optional.empty();
-            if (joined.isPresent()) {
-                awaitBatch(attempt, joined.get());
-            } else {
-                startSingle(attempt);
-            }
+            start(attempt);
             if (!pendingResults.isEmpty() && runtime.nanoTime() - collectedNanos > PROCESS_INTERVAL_NANOS) {
                 // Failures must not go unnoticed until a slow source has filled the window.
                 return;
             }
         }
-    }
-
-    private synchronized void awaitBatch(Attempt attempt, CompletableFuture<Boolean> joined) {
-        long startNanos = runtime.nanoTime();
-        int entryBytes = attempt.key().length() + attempt.task().valueBytes();
-        int keysAtEntry = batchWindow.enter(entryBytes, startNanos);
-        keysInBatches++;
-        var unused = joined.whenComplete((isStored, failure) -> {
-            long nowNanos = runtime.nanoTime();
-            boolean isFast = nowNanos - startNanos < timeoutNanos / FAST_BATCH_DIVISOR;
-            // Other calls need the room, even if this one is stopped or its source blocks.
-            batchWindow.leave(entryBytes, keysAtEntry, failure == null && isStored && isFast, nowNanos);
-            onEnded(() -> {
-                keysInBatches--;
-                if (failure != null) {
-                    onFailure(attempt, Failures.unwrap(failure));
-                } else if (isStored) {
-                    countSuccess(attempt);
-                } else {
-                    retries.add(new Retry(attempt.atStage(Stage.AFTER_BATCH), notSent));
-                }
-            });
-        });
     }
 
     private synchronized boolean needsEntry() {
@@ -425,18 +368,22 @@ public final class Bulk {
         heldEntry = null;
         attempted++;
         openBytes += attempt.task().valueBytes();
-        // Shrinks the window for large values, so that half of the byte limit remains for other writes.
-        window = Math.min(
-                window, 1 + OperationLimit.BYTES_MAX / 2.0 / (attempt.task().valueBytes() + 1));
         return attempt;
     }
 
-    private void startSingle(Attempt attempt) {
-        var unused = Failures.attempt(() -> attempt.task().single().apply(attempt.options()))
-                .whenComplete((result, failure) -> onEnded(
-                        failure == null
-                                ? () -> countSuccess(attempt)
-                                : () -> onFailure(attempt, Failures.unwrap(failure))));
+    private void start(Attempt attempt) {
+        BulkWindow.Entry entry;
+        synchronized (this) {
+            entry = window.enter(attempt.key().length(), attempt.task().valueBytes(), runtime.nanoTime());
+        }
+        var _ = Failures.attempt(() -> attempt.task().start().apply(attempt.options()))
+                .whenComplete((_, failure) -> {
+                    window.leave(entry, failure == null, runtime.nanoTime());
+                    onEnded(
+                            failure == null
+                                    ? () -> countSuccess(attempt)
+                                    : () -> onFailure(attempt, Failures.unwrap(failure)));
+                });
     }
 
     private void close(Attempt attempt) {
@@ -452,7 +399,7 @@ public final class Bulk {
         successes++;
         progressNanos = runtime.nanoTime();
         stallFailure = null;
-        window = Math.min(windowMax(), window + WINDOW_GROWTH);
+        window.onSuccess();
     }
 
     private void onFailure(Attempt attempt, Throwable thrown) {
@@ -472,18 +419,19 @@ public final class Bulk {
         isFailing = true;
         boolean isOverdue = runtime.nanoTime() - progressNanos >= stallNanos;
         stallFailure = isOverdue || environment.isClosed() ? failure : null;
-        boolean isLast = attempt.stage() == Stage.LAST;
-        if (failure instanceof OverloadedException refusal) {
-            queueRetry(isLast ? attempt : attempt.atStage(Stage.REPEATED), failure, refusal.retryAfter());
-        } else if (Failures.isTransient(failure, environment.isClosed()) && !isLast) {
-            // The cause may be large values that fill the transport's queues, so the window is halved here too. Without
-            // the pause, operations that fail at once would quickly use up the whole source.
-            Attempt next = limits.isPatient() ? attempt.atStage(Stage.REPEATED) : lastAttempt(attempt, failure);
-            queueRetry(next, failure, OperationLimit.RETRY_AFTER);
-        } else if (verb == Verb.PUT_ALL && isLast && failure instanceof WriteIdException) {
+        RetryPolicy policy = attempt.policy();
+        if (failure instanceof OverloadedException
+                || (Failures.isTransient(failure, environment.isClosed()) && policy.countFailedTry())) {
+            // Without a quorum, the cause may be large values that fill the transport's queues. So the window is halved
+            // then too. Without the pause, operations that fail at once would quickly use up the whole source.
+            window.onRetry();
+            pauseNanos =
+                    Math.max(OperationLimit.RETRY_AFTER.toNanos(), policy.nextPauseNanos(failure, /* random= */ 0));
+            retries.add(new Retry(attempt.after(failure), failure));
+        } else if (verb == Verb.PUT_ALL && policy.isLastTry() && failure instanceof WriteIdException) {
             // The retry has waited here for too long. A new put replaces the first, should that have been applied.
             failures.put(attempt.key(), failure);
-            retries.add(new Retry(new Attempt(attempt.task(), options, Stage.REPEATED), failure));
+            retries.add(new Retry(firstAttempt(attempt.task()), failure));
         } else {
             giveUp(attempt, failure);
         }
@@ -495,7 +443,7 @@ public final class Bulk {
         if (!hasProbed && runtime.nanoTime() - progressNanos >= timeoutNanos) {
             // A few unreachable keys can fill a small window, so try others before the call ends.
             hasProbed = true;
-            window = Math.max(window, WINDOW_PROBE);
+            window.probe();
         }
     }
 
@@ -511,20 +459,5 @@ public final class Bulk {
 
     private synchronized void recordFatalFailure(Throwable failure) {
         fatalFailure = fatalFailure == null ? failure : fatalFailure;
-    }
-
-    private void queueRetry(Attempt attempt, DynamoException failure, Duration pause) {
-        window = Math.max(1, window / 2);
-        pauseNanos = pause.toNanos();
-        retries.add(new Retry(attempt, failure));
-    }
-
-    /** Builds the last attempt of a key. If the write may be applied, it is retried under the same id. */
-    private Attempt lastAttempt(Attempt attempt, DynamoException failure) {
-        List<Option> given = new ArrayList<>(List.of(options));
-        if (failure.outcome() == Outcome.UNKNOWN) {
-            given.add(Option.retryOf(failure.writeId().orElseThrow()));
-        }
-        return new Attempt(attempt.task(), given.toArray(Option[]::new), Stage.LAST);
     }
 }

@@ -1,14 +1,11 @@
 package io.dynamo.internal.bulk;
 
-import io.dynamo.api.AsyncStore;
 import io.dynamo.api.BulkReadResult;
 import io.dynamo.api.BulkWriteException;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.ReadResult;
-import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.ValueException;
@@ -20,13 +17,13 @@ import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.operation.TypedReadResult;
-import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.SizedChange;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.spi.internal.ByteStore.Scanned;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,15 +38,13 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Runs one {@code getAll}, {@code putAll} or {@code updateAll}: turns its keys into tasks for a {@link Bulk}, drives that to its end, and
  * converts the report into the caller's result.
  *
- * <p>Each task describes two ways to handle its key: joining a batch (one request for many keys), which is preferred,
- * and an ordinary single operation. The tasks of a {@code putAll} are created one at a time as {@code Bulk} asks for
+ * <p>Each task is an ordinary operation. The tasks of a {@code putAll} are created one at a time as {@code Bulk} asks for
  * them, so its stream may be larger than the heap.
  *
  * <p>{@code Bulk} has no thread. {@link Bulk#advance} does the work that is possible now, and returns a future that
@@ -73,25 +68,27 @@ import java.util.stream.Stream;
  */
 public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
 
-    public static <V> BulkCall<BulkReadResult<V>> getAll(
-            StoreHandle<V> store, AsyncStore<V> async, List<String> keys, Option... options) {
+    public static <V> BulkCall<BulkReadResult<V>> getAll(StoreHandle<V> store, List<String> keys, Option... options) {
         Map<String, ReadResult<V>> found = new ConcurrentHashMap<>();
-        List<String> distinct = keys.stream().distinct().toList();
-        BatchReader<V> batches = new BatchReader<>(store, distinct, RequestOptions.of(Verb.GET_ALL, options), found);
-        boolean isLarge = keys.size() > BatchReader.SINGLE_KEYS_MAX;
-        Stream<Task> tasks = IntStream.range(0, distinct.size())
-                .mapToObj(i -> new Task(
-                        distinct.get(i),
-                        given -> async.get(distinct.get(i), given).thenAccept(read -> found.put(distinct.get(i), read)),
-                        () -> isLarge ? batches.read(i) : Optional.empty(),
+        Iterator<Task> tasks = lazily(
+                new LinkedHashSet<>(keys).stream(),
+                key -> new Task(
+                        key,
+                        given -> store.read(key, given).start().thenAccept(read -> found.put(key, read)),
                         /* valueBytes= */ 0));
-        Bulk bulk = bulk(store, Verb.GET_ALL, options, tasks.iterator(), () -> {});
+        Bulk bulk = bulk(store, Verb.GET_ALL, options, tasks);
         return new BulkCall<>(bulk, report -> readResult(keys, found, report), BulkCall::stopReason);
     }
 
-    private static Bulk bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task> tasks, Runnable flush) {
+    private static Bulk bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task> tasks) {
         return new Bulk(
-                store.environment(), store.name(), verb, Bulk.Limits.of(store, verb, options), options, tasks, flush);
+                store.environment(),
+                store.name(),
+                verb,
+                Bulk.Limits.of(store, verb, options),
+                options,
+                tasks,
+                store.batching()::flush);
     }
 
     private static <V> BulkReadResult<V> readResult(
@@ -112,27 +109,23 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
 
     public static <V> BulkCall<Long> putAll(
             StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
-        Expiry expiry = RequestOptions.of(Verb.PUT_ALL, options).expiry();
-        BatchWriter<V> batches = new BatchWriter<>(writer, options);
-        return writeAll(writer.store, batches, options, entries, (String key, V value) -> {
+        return writeAll(writer.store, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
             byte[] bytes = writer.encodeForPut(key, value);
             return new Task(
-                    key,
-                    given -> writer.putEncoded(key, value, bytes, given).start(),
-                    () -> batches.put(key, bytes, expiry, head -> true),
-                    bytes.length);
+                    key, given -> writer.putEncoded(key, value, bytes, given).start(), bytes.length);
         });
     }
 
     /** Prepares the deletes of one page of a {@link PrefixDelete}. The call throws unless all of them succeed. */
     static BulkCall<Long> deleteAll(StoreWriter<?> writer, List<Scanned> found, Option... options) {
         Stream<Task> tasks = found.stream()
-                .map(entry -> Task.unbatched(
+                .map(entry -> new Task(
                         entry.key(),
                         given -> writer.delete(entry.key(), DocumentContext.of(entry.read()), given)
-                                .start()));
-        Bulk bulk = bulk(writer.store, Verb.DELETE_ALL, options, tasks.iterator(), () -> {});
+                                .start(),
+                        /* valueBytes= */ 0));
+        Bulk bulk = bulk(writer.store, Verb.DELETE_ALL, options, tasks.iterator());
         return new BulkCall<>(bulk, BulkCall::deleteResult, BulkCall::stopReason);
     }
 
@@ -155,7 +148,7 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
         AtomicLong missing = new AtomicLong();
         Iterator<Task> tasks = lazily(
                 keys,
-                key -> Task.unbatched(
+                key -> new Task(
                         Objects.requireNonNull(key, "key"),
                         given -> writer.update(key, found -> found.map(old -> applyOrFail(change, key, old)), given)
                                 .start()
@@ -167,8 +160,9 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
                                                         key,
                                                         "the function has failed on the value of",
                                                         thrown.failure)
-                                                : CompletableFuture.failedFuture(failure))));
-        Bulk bulk = bulk(writer.store, Verb.UPDATE_ALL, options, tasks, () -> {});
+                                                : CompletableFuture.failedFuture(failure)),
+                        /* valueBytes= */ 0));
+        Bulk bulk = bulk(writer.store, Verb.UPDATE_ALL, options, tasks);
         return new BulkCall<>(
                 bulk, report -> writeResult(Verb.UPDATE_ALL, report) - missing.get(), BulkCall::incomplete);
     }
@@ -199,18 +193,16 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
             Option... options) {
-        BatchWriter<Document> batches = new BatchWriter<>(writer, options);
-        return writeAll(writer.store, batches, options, entries, (String key, V value) -> {
+        return writeAll(writer.store, options, entries, (String key, V value) -> {
             UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
             try {
                 Optional<Document> created = change.apply(Optional.empty());
                 int bytes = Math.toIntExact(created.orElseThrow().pendingBytes());
                 var reusing = new SizedChange<Document>(bytes, old -> old.isEmpty() ? created : change.apply(old));
-                return new Task(
-                        key, update(writer, key, reusing), () -> batches.create(key, created.get(), bytes), bytes);
+                return new Task(key, update(writer, key, reusing), bytes);
             } catch (RuntimeException e) {
-                // The single update runs the change again, and fails.
-                return Task.unbatched(key, update(writer, key, change));
+                // The update runs the change again, and fails.
+                return new Task(key, update(writer, key, change), /* valueBytes= */ 0);
             }
         });
     }
@@ -241,7 +233,6 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
 
     private static <V> BulkCall<Long> writeAll(
             StoreHandle<?> store,
-            BatchWriter<?> batches,
             Option[] options,
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, Task> toTask) {
@@ -251,10 +242,10 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
             try {
                 return toTask.apply(key, Objects.requireNonNull(entry.getValue(), "value"));
             } catch (LimitExceededException tooLarge) {
-                return Task.unbatched(key, unused -> CompletableFuture.failedFuture(tooLarge));
+                return new Task(key, _ -> CompletableFuture.failedFuture(tooLarge), /* valueBytes= */ 0);
             }
         });
-        Bulk bulk = bulk(store, Verb.PUT_ALL, options, source, batches::flush);
+        Bulk bulk = bulk(store, Verb.PUT_ALL, options, source);
         return new BulkCall<>(bulk, report -> writeResult(Verb.PUT_ALL, report), BulkCall::incomplete);
     }
 

@@ -5,7 +5,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.internal.operation.Environment;
-import io.dynamo.internal.update.BatchWriter;
+import io.dynamo.internal.operation.StoreHandle;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
@@ -19,17 +19,13 @@ import java.util.concurrent.TimeoutException;
  * Runs the tasks of a restore on a {@link Bulk}, on the caller's thread. Unlike a {@code putAll}, it may write to
  * several stores, keeps a fixed amount in flight, and waits for a cluster that is unavailable.
  *
- * @param writers the writers whose batches the tasks join
+ * @param stores the stores that the tasks write to
  * @param patience how long transient failures are retried while no task succeeds
  * @param keysMax the most tasks in flight
  * @param bytesMax no task starts while those in flight have values of this size
  */
 public record PatientLoad(
-        Environment environment,
-        Collection<BatchWriter<byte[]>> writers,
-        Duration patience,
-        int keysMax,
-        long bytesMax) {
+        Environment environment, Collection<StoreHandle<?>> stores, Duration patience, int keysMax, long bytesMax) {
     // A task may make any number of requests, each with a timeout of its own.
     private static final long UNLIMITED_NANOS = Long.MAX_VALUE;
 
@@ -40,11 +36,13 @@ public record PatientLoad(
      * @return the failure that has kept some tasks from succeeding, if any
      */
     public Optional<DynamoException> run(Iterator<Bulk.Task> tasks, Runnable onProgress) throws InterruptedException {
-        long timeoutNanos =
-                writers.stream().mapToLong(BatchWriter::timeoutNanos).min().orElse(0);
+        long timeoutNanos = stores.stream()
+                .mapToLong(store -> Bulk.Limits.of(store, Verb.PUT_ALL).timeoutNanos())
+                .min()
+                .orElse(0);
         var patienceNanos = OptionalLong.of(TimeUnit.NANOSECONDS.convert(patience));
         var limits = new Bulk.Limits(timeoutNanos, patienceNanos, keysMax, bytesMax);
-        Runnable flush = () -> writers.forEach(BatchWriter::flush);
+        Runnable flush = () -> stores.forEach(store -> store.batching().flush());
         Bulk bulk;
         try {
             bulk = new Bulk(environment, "of a backup", Verb.PUT_ALL, limits, new Option[0], tasks, flush);

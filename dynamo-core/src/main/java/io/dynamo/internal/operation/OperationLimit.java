@@ -14,8 +14,8 @@ import java.util.function.LongPredicate;
  * exhaust the heap. An operation that exceeds either limit is rejected at once, since waiting would hold the same
  * memory. A value always fits if no other is counted, so that a small heap does not rule out large values.
  *
- * <p>As many writes again may be queued in the {@link WriteWindow}. They are counted separately, so that a burst of
- * writes leaves room for reads.
+ * <p>More operations may be queued in a {@link RequestWindow}. They are counted separately, so that a burst of writes
+ * leaves room for reads, and the reverse.
  */
 public final class OperationLimit {
 
@@ -109,8 +109,8 @@ public final class OperationLimit {
         queued.addAndGet(change);
     }
 
-    boolean isQueueFull() {
-        return queued.get() >= operationsMax;
+    int operationsMax() {
+        return operationsMax;
     }
 
     public String refusalMessage() {

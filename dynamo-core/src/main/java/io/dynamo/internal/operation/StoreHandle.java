@@ -12,14 +12,24 @@ import java.util.Objects;
 
 /** Combines a store's {@link ByteStore} with the codec and the reconciler of its values. Thread-safe. */
 public record StoreHandle<V>(
-        Environment environment, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
+        Environment environment,
+        ByteStore bytes,
+        Batching batching,
+        String name,
+        Codec<V> codec,
+        Reconciler<V> reconciler) {
+
+    public StoreHandle(
+            Environment environment, ByteStore bytes, String name, Codec<V> codec, Reconciler<V> reconciler) {
+        this(environment, bytes, new Batching(environment, bytes, name), name, codec, reconciler);
+    }
 
     public StoreHandle<V> withCodec(Codec<V> other) {
-        return new StoreHandle<>(environment, bytes, name, other, reconciler);
+        return new StoreHandle<>(environment, bytes, batching, name, other, reconciler);
     }
 
     public <R> Operation<R> operation(Verb verb, String key, Option... options) {
-        return new Operation<>(environment, bytes, name, verb, key, RequestOptions.of(verb, options));
+        return new Operation<>(this, verb, key, RequestOptions.of(verb, options));
     }
 
     /** Prepares the read of a key. */
@@ -28,8 +38,7 @@ public record StoreHandle<V>(
         return new Call<>(
                 get,
                 () -> Step.await(
-                        bytes.get(key, get.options, get.timeoutNanos),
-                        read -> new Step.Done<>(new TypedReadResult<>(this, key, read).decodeNow())));
+                        get.read(), read -> new Step.Done<>(new TypedReadResult<>(this, key, read).decodeNow())));
     }
 
     /** Encodes a value. One that is clearly too large is refused first; the node checks the exact size. */

@@ -87,12 +87,7 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     @Override
     public CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos) {
         Verb verb = write.value() == null ? Verb.DELETE : Verb.PUT;
-        Operation<WriteResult> put = new Operation<>(environment, bytes, name, verb, key, options) {
-            @Override
-            protected boolean needsWindow() {
-                return false; // skips the queue of writes, as the transport has admitted this one
-            }
-        };
+        Operation<WriteResult> put = new Operation<>(environment, bytes, name, verb, key, options);
         put.holdValue(write.value() == null ? 0 : write.value().length);
         return put.start(() -> Operation.sendOnce(put, write, leftNanos), answers);
     }
@@ -109,9 +104,12 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     }
 
     @Override
-    public CompletableFuture<List<Fate>> writeBatch(List<Put> puts, RequestOptions options, long leftNanos) {
-        Operation<List<Fate>> batch = new Operation<>(
-                environment, bytes, name, Verb.PUT_ALL, puts.get(0).key(), options);
+    public CompletableFuture<List<Written<WriteResult>>> writeBatch(
+            List<Put> puts, RequestOptions options, long leftNanos) {
+        Operation<List<Written<WriteResult>>> batch = new Operation<>(
+                environment, bytes, name, Verb.PUT_ALL, puts.getFirst().key(), options);
+        batch.holdValue(
+                puts.stream().mapToInt(put -> put.write().contentBytes()).sum());
         return batch.start(() -> Step.await(bytes.writeBatch(puts, options, leftNanos), Step.Done::new), answers);
     }
 

@@ -5,6 +5,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Ticket;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.WriteResult;
+import io.dynamo.internal.operation.Batching;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.spi.internal.ByteStore.Siblings;
@@ -40,6 +41,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
 
     private final boolean isSequenced;
     private final long caller;
+    private final Batching batching;
     private volatile long readSentNanos;
     private long tripNanos;
     private long runStartNanos;
@@ -54,6 +56,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
         super(writer, verb, key, options);
         this.isSequenced = isSequenced;
         this.caller = writer.caller;
+        this.batching = writer.store.batching();
     }
 
     /** Builds and sends the write again, from the versions that a refusal has carried. */
@@ -65,7 +68,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
     /** Reads the key, from the sequencer among others. Call {@link #beginRun} when the result is processed. */
     CompletableFuture<Siblings> get(long leftNanos) {
         readSentNanos = environment.runtime.nanoTime();
-        return bytes.get(key, isSequenced ? options.withTicket(Ticket.WITHOUT_WAIT) : options, leftNanos);
+        return batching.get(key, isSequenced ? options.withTicket(Ticket.WITHOUT_WAIT) : options, leftNanos);
     }
 
     final void beginRun() {
@@ -118,7 +121,7 @@ abstract class SequencedOperation<R> extends QueuedOperation<R> {
         }
         holdsTurn = false;
         RequestOptions inTurn = options.withCoalescedCalls(coalescedCalls()).withTicket(ticket());
-        CompletableFuture<WriteResult> sent = bytes.write(key, write, inTurn, leftNanos);
+        CompletableFuture<WriteResult> sent = batching.write(key, write, inTurn, leftNanos);
         return Failures.cancelling(sent, sent.exceptionally(thrown -> {
             if (Failures.unwrap(thrown) instanceof TurnRefusal answer) {
                 refusal = answer;

@@ -148,9 +148,9 @@ public final class StoreWriter<V> {
     private Step<WriteResult> readContext(
             QueuedOperation<WriteResult> write, Function<Context, Step<WriteResult>> then) {
         return write.readBeforeWriting(
-                leftNanos -> store.bytes().get(write.key, write.options, leftNanos),
+                leftNanos -> store.batching().getContext(write.key, write.options, leftNanos),
                 write.timeForRequest(),
-                read -> then.apply(DocumentContext.of(read)),
+                read -> then.apply(read.context()),
                 failure -> {
                     throw failure;
                 });

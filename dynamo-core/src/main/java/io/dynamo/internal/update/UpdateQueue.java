@@ -42,8 +42,6 @@ final class UpdateQueue {
      * @param over completes with the write that has invited the operation, or empty when it may run by itself
      */
     record Wait(@Nullable RequestOptions sharing, CompletableFuture<Optional<CoalescedWrite>> over) {
-        /** The wait of an operation that has had the turn from the start. */
-        static final Wait NONE = new Wait(null, CompletableFuture.completedFuture(Optional.empty()));
 
         static Wait forTurn() {
             return new Wait(null, new CompletableFuture<>());
@@ -101,16 +99,6 @@ final class UpdateQueue {
             wait.grantTurn();
         }
         return turn;
-    }
-
-    /** Takes the turn of a key if no other operation is queued for it. In that case {@link #leave} must follow. */
-    synchronized Optional<Turn> enterIfIdle(String key, Operation<?> operation) {
-        if (queues.containsKey(key)) {
-            return Optional.empty();
-        }
-        Turn turn = new Turn(operation, arrivals++, Wait.NONE);
-        queues.computeIfAbsent(key, idle -> new ArrayDeque<>(1)).add(turn);
-        return Optional.of(turn);
     }
 
     /** Returns how many operations have entered so far, for any key. */

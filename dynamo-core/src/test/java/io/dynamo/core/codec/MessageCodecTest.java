@@ -201,11 +201,30 @@ class MessageCodecTest {
                 forwarded(Attempt.FIRST, Sequencing.inTurn(new Ticket(-7, 1_000, 25_000_000))),
                 GetReplicaRequest.takeover("carts", KEY),
                 forwarded(Attempt.RETRY_ELSEWHERE, Sequencing.after("b")),
-                new CoordinateBatchRequest(List.of(forwarded(Attempt.FIRST, Sequencing.inTurn(Ticket.WITHOUT_WAIT)))),
+                new CoordinateBatchRequest(
+                        List.of(forwarded(Attempt.FIRST, Sequencing.inTurn(Ticket.WITHOUT_WAIT))), /* isBulk= */ true),
                 new EndTurnRequest("carts", KEY, -7),
-                new CoordinateBatchResponse(List.of(Fate.values())),
+                new CoordinateBatchResponse(List.of(Fate.values()), List.of()),
                 CoordinatePutResponse.turnRefused(Optional.empty()),
-                CoordinatePutResponse.turnRefused(Optional.of(SET)));
+                CoordinatePutResponse.turnRefused(Optional.of(SET)),
+                new CoordinateBatchRequest(List.of(forwarded(Attempt.FIRST, Sequencing.NONE)), /* isBulk= */ false),
+                new CoordinateBatchResponse(
+                        List.of(Fate.STORED),
+                        List.of(new CoordinatePutResponse(
+                                CoordinatePutResponse.Failure.NONE,
+                                "",
+                                Outcome.NOT_APPLIED,
+                                0,
+                                0,
+                                List.of(),
+                                Optional.of(SET.versions().getFirst().dot()),
+                                7))),
+                new BatchReplicaRequest(
+                        "carts",
+                        false,
+                        false,
+                        List.of(new BatchReplicaRequest.Entry(KEY, VersionSet.EMPTY, CausalContext.EMPTY, true))),
+                new BatchReplicaResponse(List.of(true, false), List.of(SET, VersionSet.EMPTY)));
     }
 
     private static CoordinatePutRequest forwarded(Attempt earlier, Sequencing sequencing) {
@@ -404,8 +423,9 @@ class MessageCodecTest {
                 new Greeting(new Address("host", 7101)),
                 new ComparePrimariesRequest(255),
                 new ComparePrimariesResponse(true),
-                new BatchReplicaRequest("carts", true, true, List.of(new BatchReplicaRequest.Entry(KEY, SET, SEEN))),
-                new BatchReplicaResponse(List.of(true, false)));
+                new BatchReplicaRequest(
+                        "carts", true, true, List.of(new BatchReplicaRequest.Entry(KEY, SET, SEEN, false))),
+                new BatchReplicaResponse(List.of(true, false), List.of()));
     }
 
     private static List<Message> ofTrees() {

@@ -1,9 +1,13 @@
 package io.dynamo.client.mapping;
 
+import io.dynamo.api.WriteResult;
 import io.dynamo.client.proto.BatchResponse;
 import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Head;
+import io.dynamo.spi.internal.ByteStore.Written;
 import io.dynamo.spi.internal.SealingContext;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -39,11 +43,33 @@ public final class BatchMapper {
                         /* read= */ null));
     }
 
-    public static BatchResponse.Fate fate(Fate fate) {
-        return BatchResponse.Fate.valueOf(fate.name());
+    /** Adds the fates of writes. It adds their results only if no stored write lacks one. */
+    public static BatchResponse.Builder addWritten(BatchResponse.Builder out, List<Written<WriteResult>> written) {
+        boolean hasResults = written.stream().allMatch(each -> each.fate() != Fate.STORED || each.result() != null);
+        for (Written<WriteResult> each : written) {
+            out.addFates(
+                    switch (each.fate()) {
+                        case STORED -> BatchResponse.Fate.STORED;
+                        case NOT_APPLIED -> BatchResponse.Fate.NOT_APPLIED;
+                        case UNKNOWN -> BatchResponse.Fate.UNKNOWN;
+                    });
+            if (hasResults && each.result() != null) {
+                out.addResults(ApiMapper.result(each.result(), /* ring= */ 0));
+            }
+        }
+        return out;
     }
 
-    public static Fate fate(BatchResponse.Fate in) {
-        return in == BatchResponse.Fate.UNRECOGNIZED ? Fate.UNKNOWN : Fate.valueOf(in.name());
+    public static List<Written<WriteResult>> written(BatchResponse in) {
+        List<Fate> fates = new ArrayList<>(in.getFatesCount());
+        for (BatchResponse.Fate fate : in.getFatesList()) {
+            fates.add(
+                    switch (fate) {
+                        case STORED -> Fate.STORED;
+                        case NOT_APPLIED -> Fate.NOT_APPLIED;
+                        case UNKNOWN, UNRECOGNIZED -> Fate.UNKNOWN;
+                    });
+        }
+        return Written.join(fates, in.getResultsList(), ApiMapper::result);
     }
 }

@@ -112,7 +112,11 @@ public final class OptionMapper {
         return applyWriteOptions(
                         identity.isRetry() ? options.retryOf(identity.id()) : options.writeId(identity.id()), write)
                 .build()
-                .withCoalescedCalls(Math.clamp(write.getCoalescedCalls(), 0, COALESCED_CALLS_MAX));
+                .withCoalescedCalls(coalescedCalls(write));
+    }
+
+    public static int coalescedCalls(WriteOptions write) {
+        return Math.clamp(write.getCoalescedCalls(), 0, COALESCED_CALLS_MAX);
     }
 
     public static RequestOptions.Builder applyWriteOptions(RequestOptions.Builder options, WriteOptions write) {

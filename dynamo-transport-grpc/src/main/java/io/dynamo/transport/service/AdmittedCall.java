@@ -65,7 +65,7 @@ abstract class AdmittedCall implements Admission.Call {
         this.bytes = CALL_BYTES + (long) request.getSerializedSize();
         this.isWrite = request instanceof PutRequest
                 || request instanceof DeleteRequest
-                || (request instanceof BatchRequest batch && batch.getPutsCount() > 0);
+                || (request instanceof BatchRequest batch && batch.getKeysCount() == 0);
         this.limitNanos = Math.min(
                 streamed == null ? remainingNanos(context.getDeadline()) : streamed.leftNanos,
                 timeoutMillis == 0

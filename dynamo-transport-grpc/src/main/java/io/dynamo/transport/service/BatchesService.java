@@ -9,12 +9,14 @@ import io.dynamo.client.mapping.OptionMapper;
 import io.dynamo.client.proto.BatchRequest;
 import io.dynamo.client.proto.BatchResponse;
 import io.dynamo.client.proto.BatchesGrpc;
+import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.PutRequest;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Put;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -33,8 +35,9 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
         services.admit(request, request.getReadOptions().getTimeoutMillis(), answer, call -> {
             checkKeys(request.getKeysList());
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            RequestOptions options =
-                    OptionMapper.options(Verb.GET_ALL, request.getReadOptions()).build();
+            RequestOptions options = OptionMapper.options(Verb.GET_ALL, request.getReadOptions())
+                    .bulk(!request.getForSingleCalls())
+                    .build();
             var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
             long leftNanos = call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false));
             return store.readBatch(request.getKeysList(), request.getWithValues(), options, leftNanos)
@@ -47,29 +50,41 @@ final class BatchesService extends BatchesGrpc.BatchesImplBase {
     @Override
     public void write(BatchRequest request, StreamObserver<BatchResponse> answer) {
         services.admit(request, request.getWriteOptions().getTimeoutMillis(), answer, call -> {
-            checkKeys(request.getPutsList().stream().map(PutRequest::getKey).toList());
+            List<Put> puts = new ArrayList<>(request.getPutsCount() + request.getDeletesCount());
+            request.getPutsList().forEach(put -> puts.add(toPut(put)));
+            request.getDeletesList().forEach(delete -> puts.add(toPut(delete)));
+            checkKeys(puts.stream().map(Put::key).toList());
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
-            RequestOptions options = options(request.getWriteOptions());
-            List<Put> puts =
-                    request.getPutsList().stream().map(BatchesService::toPut).toList();
+            RequestOptions options = options(request.getWriteOptions())
+                    .bulk(!request.getForSingleCalls())
+                    .build();
             var response = BatchResponse.newBuilder().setRing(services.node().ringDigest());
             // All checks come before this point: a later refusal would make the client assume nothing was written.
             return store.writeBatch(puts, options, call.leftNanos(store.timeoutNanos(options, true)))
-                    .thenApply(fates -> response.addAllFates(
-                                    fates.stream().map(BatchMapper::fate).toList())
-                            .build());
+                    .thenApply(
+                            written -> BatchMapper.addWritten(response, written).build());
         });
     }
 
     private static Put toPut(PutRequest in) {
         WriteId id = ApiMapper.writeId(in.getName().getId());
-        RequestOptions own = in.hasOptions() ? options(in.getOptions()) : RequestOptions.NONE;
-        return new Put(in.getKey(), KeyValueService.toWrite(in, own, id, Attempt.FIRST));
+        RequestOptions own = in.hasOptions() ? options(in.getOptions()).build() : RequestOptions.NONE;
+        return new Put(
+                in.getKey(),
+                KeyValueService.toWrite(in, own, id, Attempt.FIRST),
+                OptionMapper.coalescedCalls(in.getOptions()));
     }
 
-    private static RequestOptions options(WriteOptions in) {
-        return OptionMapper.applyWriteOptions(new RequestOptions.Builder(Verb.PUT_ALL), in)
-                .build();
+    private static Put toPut(DeleteRequest in) {
+        WriteId id = ApiMapper.writeId(in.getName().getId());
+        return new Put(
+                in.getKey(),
+                KeyValueService.toWrite(in, id, Attempt.FIRST),
+                OptionMapper.coalescedCalls(in.getOptions()));
+    }
+
+    private static RequestOptions.Builder options(WriteOptions in) {
+        return OptionMapper.applyWriteOptions(new RequestOptions.Builder(Verb.PUT), in);
     }
 
     private static void checkKeys(List<String> keys) {

@@ -5,6 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.dynamo.client.mapping.CallProtocol;
 import io.dynamo.client.mapping.ErrorMapper;
+import io.dynamo.client.proto.BatchResponse;
+import io.dynamo.client.proto.BatchesGrpc;
 import io.dynamo.client.proto.Call;
 import io.dynamo.client.proto.CallsGrpc;
 import io.dynamo.client.proto.GetResponse;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves one gRPC stream on which a {@code DynamoClient} sends many calls. Each message is a batch of frames (encoded
  * calls or replies), and a reply carries the id of its call. Like a unary call, each call passes the permission check
- * and then goes to the {@code KeyValue} service. The stream gives access to no other service.
+ * and then goes to the {@code KeyValue} or {@code Batches} service. The stream gives access to no other service.
  *
  * <p>The next message is read only if the client consumes its replies, and {@link FloodControl} has not paused the
  * stream because of overload. Thread: event loops.
@@ -60,6 +62,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     private final ServerCall<FrameBatch, FrameBatch> stream;
     private final Attributes connection;
     private final KeyValueGrpc.AsyncService keyValue;
+    private final BatchesGrpc.AsyncService batches;
     private final Guard guard;
     private final Executor loop;
     private final int replyBytesMax;
@@ -82,11 +85,13 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
             ServerCall<FrameBatch, FrameBatch> stream,
             Metadata headers,
             KeyValueGrpc.AsyncService keyValue,
+            BatchesGrpc.AsyncService batches,
             Guard guard,
             Executor loop) {
         this.stream = stream;
         this.connection = stream.getAttributes();
         this.keyValue = keyValue;
+        this.batches = batches;
         this.guard = guard;
         this.loop = loop;
         this.replyBytesMax = Objects.requireNonNullElse(
@@ -94,7 +99,8 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
     }
 
     /** Returns the service; {@code loop} sends the replies. */
-    public static ServerServiceDefinition of(KeyValueGrpc.AsyncService keyValue, Guard guard, Executor loop) {
+    public static ServerServiceDefinition of(
+            KeyValueGrpc.AsyncService keyValue, BatchesGrpc.AsyncService batches, Guard guard, Executor loop) {
         ServiceDescriptor service = ServiceDescriptor.newBuilder(CallsGrpc.SERVICE_NAME)
                 .addMethod(CallProtocol.MULTIPLEX)
                 .setSchemaDescriptor(CallsGrpc.getServiceDescriptor().getSchemaDescriptor())
@@ -102,7 +108,7 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
         return ServerServiceDefinition.builder(service)
                 .addMethod(
                         CallProtocol.MULTIPLEX,
-                        (stream, headers) -> new CallsService(stream, headers, keyValue, guard, loop).accept())
+                        (stream, headers) -> new CallsService(stream, headers, keyValue, batches, guard, loop).accept())
                 .build();
     }
 
@@ -158,6 +164,9 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
             case DELETE -> serve(call, nowNanos, KeyValueGrpc.getDeleteMethod(), call.getDelete(), keyValue::delete);
             case LONG_POLL ->
                 serve(call, nowNanos, KeyValueGrpc.getLongPollMethod(), call.getLongPoll(), keyValue::longPoll);
+            case READ_BATCH -> serve(call, nowNanos, BatchesGrpc.getReadMethod(), call.getReadBatch(), batches::read);
+            case WRITE_BATCH ->
+                serve(call, nowNanos, BatchesGrpc.getWriteMethod(), call.getWriteBatch(), batches::write);
             case CANCEL -> cancel(call.getId());
             case REQUEST_NOT_SET -> queueReply(failureReply(call.getId(), Status.UNIMPLEMENTED.asRuntimeException()));
         }
@@ -217,6 +226,8 @@ public final class CallsService extends ServerCall.Listener<FrameBatch> {
             Reply.Builder reply = Reply.newBuilder().setId(id);
             if (response instanceof GetResponse get) {
                 reply.setGet(get);
+            } else if (response instanceof BatchResponse batch) {
+                reply.setBatch(batch);
             } else if (response instanceof LongPollResponse longPoll) {
                 reply.setLongPoll(longPoll);
             } else {

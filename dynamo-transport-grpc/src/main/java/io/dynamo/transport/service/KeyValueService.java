@@ -174,21 +174,25 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                 put.getIsRemoval());
     }
 
+    static Write toWrite(DeleteRequest delete, WriteId id, Attempt attempt) {
+        return new Write(
+                /* value= */ null,
+                ApiMapper.context(delete.getSeen()),
+                /* expiry= */ null,
+                id,
+                attempt,
+                delete.getOptions().getSinceMillis(),
+                ApiMapper.tombstoneMetadata(delete.getTombstoneMetadata()),
+                delete.getByKey(),
+                /* isRemoval= */ false);
+    }
+
     @Override
     public void delete(DeleteRequest request, StreamObserver<WriteResponse> answer) {
         write(request, request.getOptions(), request.getName(), answer, (call, identity) -> {
             ByteStore store = services.store(request.getCluster(), request.getStore(), request.getMode());
             RequestOptions options = OptionMapper.options(Verb.DELETE, request.getOptions(), identity);
-            Write delete = new Write(
-                    /* value= */ null,
-                    ApiMapper.context(request.getSeen()),
-                    options.expiry(),
-                    identity.id(),
-                    attempt(request.getName(), identity),
-                    request.getOptions().getSinceMillis(),
-                    ApiMapper.tombstoneMetadata(request.getTombstoneMetadata()),
-                    request.getByKey(),
-                    /* isRemoval= */ false);
+            Write delete = toWrite(request, identity.id(), attempt(request.getName(), identity));
             return store.write(request.getKey(), delete, options, call.leftNanos(store.timeoutNanos(options, true)));
         });
     }

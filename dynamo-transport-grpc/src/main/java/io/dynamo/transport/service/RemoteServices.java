@@ -84,7 +84,7 @@ public final class RemoteServices {
 
     /** Returns the service for {@code DynamoClient} streams. The guard checks each call in a stream. */
     public ServerServiceDefinition streams(CallsService.Guard guard) {
-        return CallsService.of(new KeyValueService(this, admission), guard, loop);
+        return CallsService.of(new KeyValueService(this, admission), new BatchesService(this), guard, loop);
     }
 
     /** Starts serving clients. */

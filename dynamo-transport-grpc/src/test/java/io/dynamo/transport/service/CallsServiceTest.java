@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.dynamo.client.mapping.CallProtocol;
+import io.dynamo.client.proto.BatchesGrpc;
 import io.dynamo.client.proto.Call;
 import io.dynamo.client.proto.GetRequest;
 import io.dynamo.client.proto.GetResponse;
@@ -181,10 +182,13 @@ class CallsServiceTest {
                 gets.add((CallsService.Streamed<GetResponse>) answer);
             }
         };
-        var handler = (ServerCallHandler<FrameBatch, FrameBatch>)
-                CallsService.of(keyValue, (connection, method, request) -> request, loop::add)
-                        .getMethod(CallProtocol.MULTIPLEX.getFullMethodName())
-                        .getServerCallHandler();
+        var handler = (ServerCallHandler<FrameBatch, FrameBatch>) CallsService.of(
+                        keyValue,
+                        new BatchesGrpc.AsyncService() {},
+                        (connection, method, request) -> request,
+                        loop::add)
+                .getMethod(CallProtocol.MULTIPLEX.getFullMethodName())
+                .getServerCallHandler();
         CallsService opened = (CallsService) handler.startCall(new Stream(), new Metadata());
         opened.onReady();
         return opened;

@@ -3,19 +3,16 @@ package io.dynamo.backup;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
-import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.RequestOptions;
-import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.document.Document;
 import io.dynamo.backup.Restore.Effect;
 import io.dynamo.internal.operation.DocumentContext;
 import io.dynamo.internal.store.TypedStore;
-import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.spi.internal.RestoreLimits;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -34,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe. A <em>document</em> is a CRDT value, whose siblings merge by the timestamps inside them. The steps are:
  *
  * <ol>
- *   <li>If the key has one saved value, try to {@linkplain #joinBatch create it in a batch}. This works if the key has no value or tombstone.
- *   <li>Otherwise read the key, compare it with the saved values, and decide on the {@link Effect}.
+ *   <li>Read the key, compare it with the saved values, and decide on the {@link Effect}.
  *   <li>Put each saved sibling, or delete the key. If the saved bytes of a document would not merge correctly, write it
  *       as an update instead ({@link DocumentRestore}).
  *   <li>If {@link #recordSuccess} asks for it, one more attempt checks that no concurrent write has undone the restore.
@@ -43,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyRestore {
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+    private static final Option IN_BULK = RequestOptions.inBulk();
     private static final int OVERHEAD_BYTES = 1024;
 
     final SavedKey wanted;
@@ -70,12 +67,12 @@ final class KeyRestore {
      *
      * @param store null in a dry run if the store does not exist, since opening would define it
      * @param documents the same store; also null if it does not merge siblings
-     * @param batches writes to the same store; null in a dry run
+     *
      */
     record Target(
             @Nullable AsyncStore<byte[]> store,
             @Nullable Documents documents,
-            @Nullable BatchWriter<byte[]> batches,
+
             Option readQuorum,
             RestoreLimits limits,
             InstantSource clock) {}
@@ -106,11 +103,11 @@ final class KeyRestore {
             return compareAndWrite(List.of(), Context.none());
         }
         if (isWritten) {
-            return store().get(wanted.key()).thenAccept(read -> verify(SavedKey.values(read)));
+            return store().get(wanted.key(), IN_BULK).thenAccept(read -> verify(SavedKey.values(read)));
         }
         return readContext != null
                 ? write(readContext)
-                : store().get(wanted.key(), target.readQuorum).thenCompose(read -> {
+                : store().get(wanted.key(), target.readQuorum, IN_BULK).thenCompose(read -> {
                     isAhead = target.documents != null
                             && DocumentRestore.merge(wanted.values())
                                     .filter(saved -> TypedStore.isAhead(saved, read))
@@ -123,37 +120,6 @@ final class KeyRestore {
                     }
                     return compareAndWrite(SavedKey.values(read), read.context());
                 });
-    }
-
-    /**
-     * Offers the key to a batch, which writes it if it has no value or tombstone. Returns whether it has, as {@link
-     * BatchWriter#put} does. Otherwise {@link #attempt} continues from here.
-     */
-    Optional<CompletableFuture<Boolean>> joinBatch() {
-        BatchWriter<byte[]> batches = target.batches;
-        if (batches == null || isWritten || wanted.values().size() != 1) {
-            return Optional.empty();
-        }
-        SavedKey.Value value = wanted.values().get(0);
-        Expiry expiry = RequestOptions.of(Verb.PUT, SavedKey.expiryOption(wanted.values()))
-                .expiry();
-        return batches.put(wanted.key(), value.bytes().array(), expiry, head -> {
-                    readContext = head.context();
-                    return !head.hasRecord()
-                            && DocumentRestore.merge(wanted.values())
-                                    .filter(saved -> batches.isAhead(saved, head))
-                                    .isEmpty();
-                })
-                .map(batched -> batched.whenComplete((isStored, failure) -> {
-                    if (failure == null && !isStored) { // the batch has skipped the key, so it must be read
-                        readContext = null;
-                        return;
-                    }
-                    effect = Effect.CREATED;
-                    if (failure != null) {
-                        unwritten.add(value);
-                    }
-                }));
     }
 
     private AsyncStore<byte[]> store() {
@@ -267,7 +233,7 @@ final class KeyRestore {
 
     /** Writes each value with the same context, so that they replace what was read, but not each other. */
     private CompletionStage<Void> write(Context context) {
-        List<Option> options = new ArrayList<>();
+        List<Option> options = new ArrayList<>(List.of(IN_BULK));
         if (uncertainWriteId != null) {
             options.add(Option.retryOf(uncertainWriteId));
         }

@@ -22,10 +22,10 @@ import io.dynamo.internal.bulk.Bulk.Task;
 import io.dynamo.internal.bulk.PatientLoad;
 import io.dynamo.internal.bulk.Reachability;
 import io.dynamo.internal.operation.Failures;
+import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.store.StoreContent;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.internal.store.TypedStore;
-import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.Hashes;
 import io.dynamo.spi.internal.RestoreLimits;
@@ -110,7 +110,7 @@ final class RestoreRun {
     // Filled by any thread, and emptied by the restore's own, which alone calls the listeners.
     private final Queue<Runnable> endedAttempts = new ConcurrentLinkedQueue<>();
     private final Map<String, KeyRestore.Documents> documents = new TreeMap<>();
-    private final Map<String, BatchWriter<byte[]>> batchWriters = new TreeMap<>();
+
     private final Map<String, KeyRestore> unverified = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
     private final ClusterStatus status;
@@ -337,9 +337,7 @@ final class RestoreRun {
                 TypedStore<byte[]> opened =
                         SavedKey.open(dynamo, targetName(name), defined.getOrDefault(targetName(name), mode));
                 targets.put(name, opened);
-                if (!isDryRun) {
-                    batchWriters.put(name, new BatchWriter<>(opened.writer(), RequestOptions.needingPrimary()));
-                }
+
                 if (defined.getOrDefault(targetName(name), mode) == StoreMode.SIBLINGS) {
                     documents.put(name, openDocuments(targetName(name)));
                 }
@@ -417,7 +415,6 @@ final class RestoreRun {
         var into = new KeyRestore.Target(
                 target == null ? null : target.async(),
                 documents.get(saved.store()),
-                batchWriters.get(saved.store()),
                 readQuorum(saved.store()),
                 limits,
                 pace::now);
@@ -436,7 +433,9 @@ final class RestoreRun {
     private void load(Iterator<Task> tasks) throws IOException {
         var load = new PatientLoad(
                 pace.environment,
-                batchWriters.values(),
+                targets.values().stream()
+                        .<StoreHandle<?>>map(target -> target.writer().store)
+                        .toList(),
                 maxWait,
                 concurrency * KEYS_PER_NODE,
                 (long) concurrency * BYTES_PER_NODE);
@@ -463,18 +462,10 @@ final class RestoreRun {
         running.add(nameOf(restore.wanted));
         return new Task(
                 nameOf(restore.wanted),
-                options -> restore.attempt()
+                _ -> restore.attempt()
                         .thenAccept(effect -> endedAttempts.add(
                                 () -> finish(restore, effect, effect == Effect.UNSURE ? WRITTEN_AGAIN : null)))
                         .exceptionally(failure -> onFailure(restore, failure)),
-                () -> restore.joinBatch()
-                        .map(batched -> batched.whenComplete((isStored, failure) -> {
-                            if (failure != null) {
-                                recordRetry(restore, (DynamoException) Failures.unwrap(failure));
-                            } else if (isStored) {
-                                endedAttempts.add(() -> finish(restore, Effect.CREATED, /* problem= */ null));
-                            }
-                        })),
                 (int) Math.min(Integer.MAX_VALUE - 1, SavedKey.bytes(restore.wanted.values())));
     }
 

@@ -158,7 +158,6 @@ class RestoreBesideUpdatesTest {
         var target = new KeyRestore.Target(
                 raw.async(),
                 new KeyRestore.Documents(documents, 1),
-                null,
                 RequestOptions.needingPrimary(),
                 MembershipMapper.restoreLimits(new Pace(node, Duration.ZERO).status()),
                 Instant::now);

@@ -20,7 +20,6 @@ import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
-import io.dynamo.api.Option;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Store;
@@ -28,14 +27,14 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.StoreView;
+import io.dynamo.internal.operation.OperationLimit;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.internal.store.Stores;
 import io.dynamo.internal.store.TypedStore;
-import io.dynamo.internal.update.BatchWriter;
-import io.dynamo.internal.update.FailedUpdates;
-import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.json.Counters;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.ByteStore.Written;
 import io.dynamo.spi.internal.RestoreLimits;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +45,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -428,12 +426,7 @@ class RestoreTest {
                 .toList();
         KeyRestore key = new KeyRestore(
                 new KeyRestore.Target(
-                        store,
-                        null,
-                        null,
-                        RequestOptions.needingPrimary(),
-                        new RestoreLimits(9, 9, 9, 9),
-                        Instant::now),
+                        store, null, RequestOptions.needingPrimary(), new RestoreLimits(9, 9, 9, 9), Instant::now),
                 new SavedKey("carts", "deleted", values),
                 false,
                 false);
@@ -451,31 +444,31 @@ class RestoreTest {
         List<Object> applied = new ArrayList<>();
         InvocationHandler losesAnswer = (proxy, method, arguments) -> {
             Object result = method.invoke(real.bytes(), arguments);
-            // An answer without results ends the batch before it can resend anything.
+            // An answer without results leaves the outcomes unknown.
             return method.getName().equals("writeBatch")
                     ? ((CompletionStage<?>) result).thenAccept(applied::add).thenApply(lost -> List.of())
                     : result;
         };
         var lossy = (ByteStore)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ByteStore.class}, losesAnswer);
-        var handle = new StoreHandle<>(real.environment(), lossy, "carts", real.codec(), real.reconciler());
-        var batches = new BatchWriter<>(
-                new StoreWriter<>(handle, new FailedUpdates()), Option.timeout(Duration.ofSeconds(10)));
+        Stores stores = new Stores(
+                real.environment().runtime,
+                new OperationLimit(10, "limit", () -> {}),
+                real.environment()::millis,
+                (_, _) -> {},
+                (_, _) -> lossy);
         var target = new KeyRestore.Target(
-                carts.async(),
+                stores.open("carts", real.codec(), real.reconciler()).async(),
                 null,
-                batches,
                 RequestOptions.needingPrimary(),
                 new RestoreLimits(9, 9, 9, 9),
                 Instant::now);
         var saved = new SavedKey("carts", "fresh", List.of(new SavedKey.Value(ByteBuffer.wrap(bytes("1")), null)));
 
         var key = new KeyRestore(target, saved, false, false);
-        key.recordFailure((DynamoException)
-                catchThrowable(key.joinBatch().orElseThrow()::join).getCause());
 
         assertThat(key.attempt().join()).isEqualTo(CREATED);
-        assertThat(applied).containsExactly(List.of(Fate.STORED));
+        assertThat(applied).containsExactly(List.of(Written.of(Fate.STORED)));
         assertThat(carts.get("fresh").siblings()).containsExactly(bytes("1"));
     }
 }

@@ -3,6 +3,9 @@ package io.dynamo.tests.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dynamo.tests.scripted.TestNetwork.Sent;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
@@ -11,7 +14,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
-import io.dynamo.internal.operation.WriteWindow;
+import io.dynamo.internal.operation.RequestWindow;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +38,10 @@ class WriteWindowTest {
                 .mapToObj(i -> reads ? store.put("k" + i, "v") : store.put("k" + i, "v", Context.none()))
                 .map(CompletionStage::toCompletableFuture)
                 .toList();
+    }
+
+    private static boolean isAcknowledgementOrBatch(Sent sent) {
+        return sent.is(PutReplicaResponse.class) || (sent.message() instanceof BatchReplicaRequest batch && batch.isWrite());
     }
 
     private static void assertRefused(CompletableFuture<?> put) {
@@ -73,7 +80,7 @@ class WriteWindowTest {
                 store -> store.update("k", old -> Optional.of("v")))) {
             try (TestCluster cluster = TestCluster.of(3)) {
                 cluster.network.lose(message -> true);
-                puts(cluster, false, 0, WriteWindow.WRITES_MIN);
+                puts(cluster, false, 0, RequestWindow.WRITES_MIN);
 
                 assertRefused(CompletableFuture.runAsync(() -> write.accept(cluster.text("a")), Runnable::run));
             }
@@ -102,7 +109,7 @@ class WriteWindowTest {
     void stalledQueue_refusesNewWrites_thenQueuedOnes_andRecovers(boolean reads) {
         try (TestCluster cluster = TestCluster.of(3)) {
             cluster.network.lose(message -> true);
-            var queued = puts(cluster, reads, 0, 600).subList(WriteWindow.WRITES_MIN, 600);
+            var queued = puts(cluster, reads, 0, 600).subList(RequestWindow.WRITES_MIN, 600);
 
             cluster.time.run(Duration.ofMillis(260));
             assertRefused(puts(cluster, reads, 600, 601).get(0));
@@ -122,7 +129,7 @@ class WriteWindowTest {
     void longTimeout_letsUpdatesUseItsLastQuarter() {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "8s", "write-id.retention", "1m")) {
             cluster.network.slow(message -> true, Duration.ofMillis(100).toNanos());
-            var all = puts(cluster, true, 0, 16 * WriteWindow.WRITES_MIN);
+            var all = puts(cluster, true, 0, 16 * RequestWindow.WRITES_MIN);
 
             cluster.time.run(Duration.ofSeconds(6));
             assertThat(all.get(all.size() - 1)).isNotDone();
@@ -150,7 +157,7 @@ class WriteWindowTest {
     void write_thatHasSpentItsTimeInTheQueue_failsAsOverload(int readMillis) {
         try (TestCluster cluster = TestCluster.of(3, "request.timeout", "3s")) {
             cluster.network.slow(
-                    message -> message.is(GetReplicaResponse.class),
+                    message -> message.is(GetReplicaResponse.class) || message.is(BatchReplicaResponse.class),
                     Duration.ofMillis(readMillis).toNanos());
             var all = puts(cluster, true, 0, 20);
 
@@ -164,21 +171,21 @@ class WriteWindowTest {
     @Test
     void stalledWrites_stopTheReadsOfFurtherOnes() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            cluster.network.lose(WriteWindowTest::isAcknowledgementOrBatch);
             cluster.engine("a").recordsRead = 0;
             var all = puts(cluster, true, 0, 3_000);
             cluster.time.run(Duration.ofMillis(100));
 
             assertThat(all).noneMatch(CompletableFuture::isDone);
             // A window of writes reads its keys three times, and a window of reads waits behind it.
-            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 5 * WriteWindow.WRITES_MIN);
+            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 5 * RequestWindow.WRITES_MIN);
         }
     }
 
     @Test
     void newProcess_sendsFewWritesAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.network.lose(message -> message.is(PutReplicaResponse.class));
+            cluster.network.lose(WriteWindowTest::isAcknowledgementOrBatch);
             var all = puts(cluster, false, 0, 100);
             cluster.time.run(Duration.ofMillis(100));
 

@@ -2,12 +2,16 @@ package io.dynamo.tests.planted;
 
 import java.util.List;
 
-/** Lists the planted bugs in the batches of bulk loads. */
+/** Lists the planted bugs in the batches of concurrent and bulk calls. */
 final class BatchBugs {
     private BatchBugs() {}
 
     private static PlantedBug named(String name, String test) {
         return PlantedBug.named(name).breaks("I1", "I3", "I4", "I5", "I6", "I8").failsTest("BatchTest", test);
+    }
+
+    private static PlantedBug ofSingleCalls(String name, String test) {
+        return PlantedBug.named(name).breaks("I1", "I3", "I4", "I5", "I6", "I8").failsTest("ConcurrentCallsTest", test);
     }
 
     static final List<PlantedBug> ALL = List.of(
@@ -22,21 +26,12 @@ final class BatchBugs {
                             "BatchRead",
                             "addKey(key, list, own,",
                             "addKey(key, list, withValues ? own.lastWriteOnly() : own,"),
-            named("a batch creates a record that exists", "importOfRecords_keepsTheFieldsThatItsClassLacks")
-                    .in("BatchWriter", "head.hasRecord()", "false"),
+            
             named("a batch is acknowledged by one primary", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
                     .in("BatchWrite", "Math.max(plan.w(), plan.durable())", "1"),
-            named("a batch without a quorum counts as not applied", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
+            named("a batch without a quorum counts as not applied", "unconfirmedEntry_whoseRetryIsDenied_isNotResent_andReportsTheCause")
                     .in(
-                            "BatchWriter",
-                            "sent.get(i).fate = fates.get(i);",
-                            "sent.get(i).fate = fates.get(i) == Fate.STORED ? Fate.STORED : Fate.NOT_APPLIED;"),
-            named("an unconfirmed write gives up its turn", "unconfirmedRecord_isNotCountedAgain_byAQueuedPut")
-                    .in("UnconfirmedWrite", "writer.queue.leave(key, turn);", "")
-                    .in(
-                            "UnconfirmedWrite",
-                            "markUnconfirmed(write.id());",
-                            "markUnconfirmed(write.id()); writer.queue.leave(key, turn);"),
+                            "WriteBatcher", "mayBeApplied = written.fate() != Fate.NOT_APPLIED;", "mayBeApplied = false;"),
             named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAPrimaryWhoseStorageFails")
                     .in("ReplicaRequestHandler", "answer(index, failure == null)", "answer(index, true)"),
             named(
@@ -49,6 +44,12 @@ final class BatchBugs {
                     .in("BatchWrite", "!missing.isEmpty()", "false"),
             named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheLowWatermark_isNotApplied")
                     .in("BatchWrite", "coordinator.checkMint(store, key, command);", ""),
-            named("a batch overtakes the queued writes of a key", "putAll_followsTheQueuedWritesOfItsKey")
-                    .in("UpdateQueue", "queues.containsKey(key)", "false"));
+            ofSingleCalls("a write overtakes a batched one of its key", "blindPutsOfAKey_keepTheirOrder_evenIfOnlyTheFirstIsBatched")
+                    .in("WriteBatcher", "earlier != null", "earlier != null && isBulk"),
+            ofSingleCalls("a batch takes the first answer for a key that its node lacks", "aReadInABatch_seesAWriteThatItsCoordinatorOrItsFirstReplicaHasMissed")
+                    .in("BatchKey", "set.context().equals(other.context())", "true"),
+            ofSingleCalls("a batch of updates takes no turns", "updatesInBatches_stillTakeTurns")
+                    .in("BatchWrite", "this.takesTurns = plan.takesTurn();", "this.takesTurns = false;"),
+            ofSingleCalls("a batch mixes the quorums of its calls", "eachCall_keepsItsOptions")
+                    .in("Batcher", "shared.sharesBatchWith(options)", "true"));
 }

@@ -35,7 +35,7 @@ final class VersionBugs {
                     .breaks("I1", "I6")
                     .inProfile("swarm"),
             PlantedBug.named("a blind put replaces the versions of its coordinator")
-                    .in("WriteRequest", "withTombstoneMetadata(),", """
+                    .in("WriteRequest", "withTombstoneMetadata(coordinator.replica(), key, command),", """
         new WriteCommand(command.id(), command.blind() ? coordinator.replica().peek(key).context() : command.seen(),
                 command.blind(), command.seenTimestamp(), command.value(), command.expiry(), command.attempt(), false, 0, null,
                 command.lifetime(), command.precedence()),

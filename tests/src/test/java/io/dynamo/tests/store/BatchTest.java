@@ -27,7 +27,6 @@ import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaRequest;
 import io.dynamo.internal.operation.StoreHandle;
 import io.dynamo.internal.store.TypedStore;
-import io.dynamo.internal.update.BatchWriter;
 import io.dynamo.internal.update.StoreWriter;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
@@ -102,8 +101,15 @@ class BatchTest {
     }
 
     private CompletableFuture<List<Fate>> send(Write write, Option... options) {
-        return bytes().writeBatch(
-                        List.of(new Put("k0", write)), RequestOptions.of(Verb.PUT_ALL, options), LIMIT.toNanos());
+        return send(List.of(new Put("k0", write, 0)), LIMIT, options);
+    }
+
+    private CompletableFuture<List<Fate>> send(List<Put> puts, Duration timeout, Option... options) {
+        Option[] inBulk = Stream.concat(Stream.of(options), Stream.of(RequestOptions.inBulk()))
+                .toArray(Option[]::new);
+        return bytes().writeBatch(puts, RequestOptions.of(Verb.PUT_ALL, inBulk), timeout.toNanos())
+                .thenApply(
+                        results -> results.stream().map(ByteStore.Written::fate).toList());
     }
 
     @Test
@@ -303,13 +309,13 @@ class BatchTest {
         List<Put> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             WriteId id = new WriteId(cluster.core("a").services().clock().millis(), i);
-            puts.add(new Put("k" + i, new Write(new byte[8_000], Context.none(), null, id, Attempt.FIRST, 0, null)));
+            puts.add(new Put("k" + i, new Write(new byte[8_000], Context.none(), null, id, Attempt.FIRST, 0, null), 0));
         }
         // Each primary gets two messages, and only the one with k0 arrives.
         cluster.network.lose(sent -> sent.message() instanceof BatchReplicaRequest batch
                 && batch.entries().stream().noneMatch(entry -> entry.key()[1] == '0'));
 
-        List<Fate> fates = await(bytes().writeBatch(puts, RequestOptions.NONE, TestCluster.SECOND.toNanos()));
+        List<Fate> fates = await(send(puts, TestCluster.SECOND));
 
         assertThat(fates).startsWith(Fate.STORED).contains(Fate.UNKNOWN);
     }
@@ -319,11 +325,10 @@ class BatchTest {
         for (int i = 0; i < 100; i++) {
             WriteId id = new WriteId(cluster.core("a").services().clock().millis(), i);
             puts.add(new Put(
-                    prefix + i, new Write(new byte[valueBytes], Context.none(), null, id, Attempt.FIRST, 0, null)));
+                    prefix + i, new Write(new byte[valueBytes], Context.none(), null, id, Attempt.FIRST, 0, null), 0));
         }
         int before = cluster.network.sent(BatchReplicaRequest.class).size();
-        assertThat(await(bytes().writeBatch(puts, RequestOptions.NONE, LIMIT.toNanos())))
-                .containsOnly(Fate.STORED);
+        assertThat(await(send(puts, LIMIT))).containsOnly(Fate.STORED);
         return cluster.network.sent(BatchReplicaRequest.class).size() - before;
     }
 
@@ -404,17 +409,15 @@ class BatchTest {
     }
 
     @Test
-    void batch_collectsEntries_untilItIsFlushed() {
-        var batches = new BatchWriter<>(TypedStore.of(store).writer());
-        var first = batches.put("{g}1", new byte[1], null, head -> true).orElseThrow();
-        cluster.time.run(Duration.ofMillis(3));
-        var second = batches.put("{g}2", new byte[1], null, head -> true).orElseThrow();
-        batches.flush();
+    void putAll_whoseStreamBlocks_stillWritesTheEntriesThatItHasTaken() {
+        List<List<String>> storedMeanwhile = new ArrayList<>();
 
-        assertThat(await(first.thenCombine(second, Boolean::logicalAnd))).isTrue();
-        assertThat(cluster.network.sent(BatchReplicaRequest.class))
-                .allMatch(
-                        sent -> ((BatchReplicaRequest) sent.message()).entries().size() == 2);
+        store.putAll(entries(2, "v").peek(entry -> {
+            cluster.time.run(Duration.ofMillis(20));
+            storedMeanwhile.add(cluster.values("b", "k0"));
+        }));
+
+        assertThat(storedMeanwhile).containsExactly(List.of(), List.of("v"));
     }
 
     @Test
@@ -434,11 +437,10 @@ class BatchTest {
         var handle = new StoreHandle<>(real.environment(), denying, real.name(), real.codec(), real.reconciler());
         cluster.network.lose(BatchTest::isBatchWrite);
 
-        var stored = new BatchWriter<>(writer.forView(handle))
-                .put("k0", new byte[1], null, head -> true)
-                .orElseThrow();
+        var stored =
+                writer.forView(handle).put("k0", "v", RequestOptions.inBulk()).start();
 
-        assertThatThrownBy(() -> await(stored)).hasRootCauseInstanceOf(SecurityException.class);
+        assertThatThrownBy(() -> await(stored)).hasRootCauseInstanceOf(SecurityException.class).cause().hasFieldOrPropertyWithValue("outcome", Outcome.UNKNOWN);
         assertThat(denials).hasSize(1);
     }
 
@@ -573,16 +575,13 @@ class BatchTest {
     @Test
     void unconfirmedEntries_beyondTheNodesLimit_areAllResentInTheirTurn() {
         try (TestCluster full = TestCluster.of(3, "request.timeout", "1s", "limits.in-flight", "1")) {
-            var batches = new BatchWriter<>(TypedStore.of(full.text("a")).writer());
             full.network.lose(BatchTest::isBatchWrite);
 
-            var results = keys(70).stream()
-                    .map(key ->
-                            batches.put(key, new byte[1], null, head -> true).orElseThrow())
-                    .toList();
-            full.time.run(TestCluster.SECOND);
+            assertThat(full.text("a").putAll(entries(70, "v"))).isEqualTo(70);
 
-            assertThat(results).allSatisfy(result -> assertThat(result).isCompletedWithValue(true));
+            assertThat(full.text("b").scan(""))
+                    .hasSize(70)
+                    .allMatch(entry -> entry.read().siblings().size() == 1);
             assertThat(full.core("a").limit().inFlight()).isZero();
         }
     }

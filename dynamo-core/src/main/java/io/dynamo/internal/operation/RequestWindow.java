@@ -1,5 +1,6 @@
 package io.dynamo.internal.operation;
 
+import io.dynamo.api.OverloadedException;
 import io.dynamo.internal.runtime.NodeRuntime;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -8,11 +9,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the requests of puts, deletes and updates, as a fair semaphore with a bounded queue (ADR 0065). Thread-safe.
+ * Limits the requests of a node or client, as a fair semaphore with a bounded queue (ADR 0065). Thread-safe.
+ *
+ * <p>Each has three windows: for gets, for writes, and for those requests of bulk calls that no batch has taken.
  *
  * <p>A loop of asynchronous calls, or a virtual thread per task, starts writes much faster than a cluster completes
  * them. If all were sent, they would time out with unknown outcomes. If the excess were rejected, even an idle cluster
@@ -27,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * earlier ones have yet to process their reads, but only as long as those make progress.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // requests and operations are compared by identity
-public final class WriteWindow {
+public final class RequestWindow {
     /** A write is rejected at once if the oldest one has been queued for half of the time that this one may wait. */
     private static final int BACKLOG_DIVISOR = 2;
 
@@ -36,6 +41,23 @@ public final class WriteWindow {
 
     public static final String REFUSAL = "the write was not sent, because too many writes are queued:"
             + " start fewer at once, raise the timeout, or retry later";
+
+    public static final String READ_REFUSAL = "the read was not sent, because too many reads are queued:"
+            + " start fewer at once, raise the timeout, or retry later";
+
+    /** As many gets as a node lets wait for one client. */
+    private static final int READS_MAX = 1_000;
+
+    /** A get keeps its permit for one to two such periods, so that unavailable keys do not hold up the others. */
+    private static final long READ_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A request that waits for a permit keeps half of its remaining time for being sent. */
+    private static final int SEND_DIVISOR = 2;
+
+    /** Caps that half, so that the requests of a burst can spend most of a long timeout waiting for their permits. */
+    private static final long SEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    
 
     /** The number of permits in a new process, which is slow until its classes are loaded. */
     private static final int COLD_PERMITS = 16;
@@ -51,6 +73,9 @@ public final class WriteWindow {
 
     private final NodeRuntime runtime;
     private final OperationLimit limit;
+    private final int permitsMax;
+    private final long queuedMax;
+    private final boolean isForReads;
     /** The queued first requests of operations, oldest first. */
     private final Map<CompletableFuture<Boolean>, Waiting> first = new LinkedHashMap<>();
     /** The queued requests of operations that have had a permit before. */
@@ -58,8 +83,15 @@ public final class WriteWindow {
     /** The operations that have been permitted to read, and have not begun to process the answer. */
     private final Set<Object> readers = new HashSet<>();
 
-    private int permits = COLD_PERMITS;
+    private int permits;
+
+    // The requests that hold a permit: those sent in the current period, and in the previous one. Only reads have
+    // periods.
     private int running;
+    private int runningLonger;
+    private long periodStartNanos;
+    private long previousPeriodStartNanos;
+
     private long runningBytes;
     private boolean isChecking;
     private int checksWithoutProgress;
@@ -71,19 +103,91 @@ public final class WriteWindow {
             int bytes,
             @Nullable Object reader) {}
 
-    WriteWindow(NodeRuntime runtime, OperationLimit limit) {
+    private RequestWindow(
+            NodeRuntime runtime, OperationLimit limit, int permitsMax, long queuedMax, boolean isForReads) {
         this.runtime = runtime;
         this.limit = limit;
+        this.permitsMax = permitsMax;
+        this.queuedMax = queuedMax;
+        this.isForReads = isForReads;
+        this.permits = isForReads ? permitsMax : COLD_PERMITS;
+        this.periodStartNanos = runtime.nanoTime();
+        this.previousPeriodStartNanos = periodStartNanos;
+    }
+
+    static RequestWindow forWrites(NodeRuntime runtime, OperationLimit limit) {
+        return new RequestWindow(runtime, limit, WRITES_MIN, limit.operationsMax(), /* isForReads= */ false);
+    }
+
+    /** A queued get holds only its key, so more of them may wait. */
+    static RequestWindow forReads(NodeRuntime runtime, OperationLimit limit) {
+        return new RequestWindow(runtime, limit, READS_MAX, 2L * limit.operationsMax(), /* isForReads= */ true);
+    }
+
+    static RequestWindow forBulk(NodeRuntime runtime, OperationLimit limit) {
+        return new RequestWindow(
+                runtime, limit, BulkWindow.OWN_KEYS_MAX, limit.operationsMax(), /* isForReads= */ false);
     }
 
     /**
-     * Requests a permit. The future reports whether it was granted in time; if so, {@link #release} must follow.
+     * Sends a request when it has a permit. It waits for that as long as enough time remains for sending.
      *
-     * @param reader the operation, if the request is a read; {@link #resumed} must then follow too
+     * @param isFirst whether its operation has had no permit before
+     * @param reader the operation, if it reads in order to write; {@link #resumed} must then follow
+     * @param request sends the request, with the time that is left
+     * @param refusal creates the failure of a request that gets no permit
      */
-    CompletableFuture<Boolean> acquire(boolean isFirst, long waitNanos, int bytes, @Nullable Object reader) {
+    <T> CompletableFuture<T> send(
+            boolean isFirst,
+            long leftNanos,
+            int bytes,
+            @Nullable Object reader,
+            LongFunction<CompletableFuture<T>> request,
+            Supplier<OverloadedException> refusal) {
+        if (leftNanos <= 0) {
+            return CompletableFuture.failedFuture(refusal.get());
+        }
+        long startNanos = runtime.nanoTime();
+        long waitNanos = leftNanos - Math.min(leftNanos / SEND_DIVISOR, SEND_NANOS_MAX);
+        CompletableFuture<Boolean> permit = acquire(isFirst, waitNanos, bytes, reader);
+        if (permit.getNow(false)) {
+            return withPermit(() -> request.apply(leftNanos), bytes, startNanos);
+        }
+        // The caller cancels a copy of this stage, so that a granted permit is always used and released.
+        CompletableFuture<T> answer = permit.thenComposeAsync(
+                isGranted -> {
+                    if (!isGranted) {
+                        throw refusal.get();
+                    }
+                    long nowNanos = runtime.nanoTime();
+                    long restNanos = leftNanos - (nowNanos - startNanos);
+                    // A pause of the process may have used up the timeout.
+                    return withPermit(
+                            () -> restNanos > 0
+                                    ? request.apply(restNanos)
+                                    : CompletableFuture.failedFuture(refusal.get()),
+                            bytes,
+                            nowNanos);
+                },
+                permit.isDone() ? Runnable::run : runtime.answers());
+        return Failures.cancelling(permit, answer.copy());
+    }
+
+    private <T> CompletableFuture<T> withPermit(Supplier<CompletableFuture<T>> request, int bytes, long sentNanos) {
+        CompletableFuture<T> sent;
+        try {
+            sent = request.get();
+        } catch (Throwable e) {
+            sent = CompletableFuture.failedFuture(e); // Even an Error must not keep the permit.
+        }
+        var _ = sent.whenComplete((_, failure) -> release(bytes, failure == null, sentNanos));
+        return sent;
+    }
+
+    /** Requests a permit. The future reports whether it was granted in time; if so, {@link #release} must follow. */
+    private CompletableFuture<Boolean> acquire(boolean isFirst, long waitNanos, int bytes, @Nullable Object reader) {
         var queue = isFirst ? first : later;
-        CompletableFuture<Boolean> permit = new CompletableFuture<>();
+        CompletableFuture<Boolean> permit;
         boolean wasChecking;
         synchronized (this) {
             if (later.isEmpty() && queue.isEmpty() && hasPermit(isFirst)) {
@@ -92,9 +196,10 @@ public final class WriteWindow {
             }
             if (isFirst
                     && running + first.size() >= WRITES_MIN
-                    && (limit.isQueueFull() || delayNanos() > waitNanos / BACKLOG_DIVISOR)) {
+                    && (first.size() + later.size() >= queuedMax || delayNanos() > waitNanos / BACKLOG_DIVISOR)) {
                 return CompletableFuture.completedFuture(false);
             }
+            permit = new CompletableFuture<>();
             queue.put(permit, new Waiting(permit, runtime.nanoTime(), waitNanos, bytes, reader));
             limit.countQueued(1);
             wasChecking = isChecking;
@@ -125,6 +230,12 @@ public final class WriteWindow {
             overdue = Stream.concat(later.values().stream(), first.values().stream())
                     .filter(request -> nowNanos - request.sinceNanos >= request.waitNanos)
                     .toList();
+            if (isForReads && nowNanos - periodStartNanos >= READ_PERIOD_NANOS) {
+                runningLonger = running;
+                running = 0;
+                previousPeriodStartNanos = periodStartNanos;
+                periodStartNanos = nowNanos;
+            }
             if (++checksWithoutProgress >= STALLED_CHECKS) {
                 readers.clear();
             }
@@ -138,11 +249,19 @@ public final class WriteWindow {
     }
 
     /** Returns a permit. A success shows that a new process can send more requests at once. */
-    void release(int bytes, boolean hasSucceeded) {
+    private void release(int bytes, boolean hasSucceeded, long sentNanos) {
         synchronized (this) {
-            running--;
+            // A request that was sent just as a period ended may count for the wrong one, until that is over too.
+            if (sentNanos - periodStartNanos >= 0) {
+                running = Math.max(0, running - 1);
+            } else if (sentNanos - previousPeriodStartNanos >= 0) {
+                runningLonger = Math.max(0, runningLonger - 1);
+            }
             runningBytes -= bytes;
-            permits = Math.min(WRITES_MIN, permits + (hasSucceeded ? NEW_PERMITS_PER_SUCCESS : 0));
+            permits = Math.min(permitsMax, permits + (hasSucceeded ? NEW_PERMITS_PER_SUCCESS : 0));
+            if (first.isEmpty() && later.isEmpty()) {
+                return;
+            }
         }
         grantWaiting();
     }
@@ -152,6 +271,9 @@ public final class WriteWindow {
         synchronized (this) {
             readers.remove(reader);
             checksWithoutProgress = 0;
+            if (first.isEmpty()) {
+                return;
+            }
         }
         grantWaiting();
     }
@@ -176,7 +298,9 @@ public final class WriteWindow {
     }
 
     private boolean hasPermit(boolean isFirst) {
-        return running < permits && runningBytes < RUNNING_BYTES_MAX && (!isFirst || readers.size() < WRITES_MIN);
+        return running + runningLonger < permits
+                && runningBytes < RUNNING_BYTES_MAX
+                && (!isFirst || readers.size() < WRITES_MIN);
     }
 
     private void take(int bytes, @Nullable Object reader) {
@@ -189,7 +313,7 @@ public final class WriteWindow {
 
     /** Frees the permit of a request that has timed out or been cancelled just as it was granted. */
     private synchronized void giveBack(Waiting request) {
-        running--;
+        running = Math.max(0, running - 1);
         runningBytes -= request.bytes;
         readers.remove(request.reader);
     }
