@@ -138,6 +138,12 @@ public interface ByteStore {
      */
     CompletableFuture<WriteResult> write(String key, Write write, RequestOptions options, long leftNanos);
 
+    /**
+     * Stores the id of an {@linkplain Attempt#ANONYMOUS anonymous} write whose batch has ended, because it may be
+     * retried. Never fails.
+     */
+    default void rememberWriteId(String key, WriteId id) {}
+
     /** Gives up the turn that a {@link TurnRefusal} has granted. Never fails, because a turn also ends by itself. */
     default void endTurn(String key, long caller) {}
 
@@ -243,14 +249,6 @@ public interface ByteStore {
                     tombstoneMetadata,
                     /* isByKey= */ false,
                     /* isRemoval= */ false);
-        }
-
-        /** {@return this first attempt as one whose id is stored, so that it may be retried after any failure} */
-        public Write identified() {
-            return attempt != Attempt.ANONYMOUS
-                    ? this
-                    : new Write(
-                            value, seen, expiry, id, Attempt.FIRST, sinceMillis, tombstoneMetadata, isByKey, isRemoval);
         }
 
         /** {@return the length of the value, or of the metadata of a tombstone} */
@@ -461,7 +459,7 @@ public interface ByteStore {
      * One write of a batch.
      *
      * @param key the key
-     * @param write a {@linkplain Attempt#FIRST first attempt} of a put or a delete
+     * @param write the first attempt of a put or a delete
      * @param coalescedCalls see {@link RequestOptions#coalescedCalls}
      */
     record Put(String key, Write write, int coalescedCalls) {}

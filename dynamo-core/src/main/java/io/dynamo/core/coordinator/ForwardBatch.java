@@ -12,6 +12,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Written;
 import java.util.Collections;
@@ -55,7 +56,11 @@ final class ForwardBatch extends CoordinatedRequest {
         requests.add(this);
         List<CoordinatePutRequest> forwarded = puts.stream()
                 .map(put -> new CoordinatePutRequest(
-                        store.name(), put.getKey().key(), put.getValue(), plan.acks(), plan.sequencing()))
+                        store.name(),
+                        put.getKey().key(),
+                        put.getValue().withAttempt(Attempt.FIRST),
+                        plan.acks(),
+                        plan.sequencing()))
                 .toList();
         boolean wasConnected = primary.isLinked();
         if (send(primary, new CoordinateBatchRequest(forwarded, isBulk))) {

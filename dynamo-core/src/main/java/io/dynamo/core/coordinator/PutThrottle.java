@@ -2,7 +2,9 @@ package io.dynamo.core.coordinator;
 
 import io.dynamo.spi.StorageEngine;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Throttles puts to the purge rate when tombstones are about to fill the storage. A tombstone must be kept for over a
@@ -37,10 +39,7 @@ public final class PutThrottle {
      * @param primaries the number of replicas of a key; for each put that it receives, a node stores about this many
      */
     long reserveSlot(int primaries, long nowNanos, long waitNanosMax) {
-        long room = engine.remainingTombstoneCapacity(); // in tombstones; Long.MAX_VALUE if ample
-        long gapNanos = Math.max(
-                room <= 0 ? 0 : spreadNanos / room * primaries,
-                idSpreadNanos / Math.max(1, engine.remainingWriteIdCapacity()));
+        long gapNanos = gapNanos(primaries);
         if (gapNanos == 0) {
             return 0;
         }
@@ -50,9 +49,22 @@ public final class PutThrottle {
                 - nowNanos;
     }
 
-    /** Returns whether puts are being throttled. */
-    boolean isActive() {
-        return engine.remainingTombstoneCapacity() != Long.MAX_VALUE
-                || engine.remainingWriteIdCapacity() != Long.MAX_VALUE;
+    /** Reserves the slots of a batch, and returns the delay until the last; empty if that would be too long. */
+    public OptionalLong reserveSlots(int puts, int primaries, long nowNanos, long waitNanosMax) {
+        long gapNanos = gapNanos(primaries) * puts;
+        if (gapNanos == 0 || gapNanos > waitNanosMax) {
+            return gapNanos == 0 ? OptionalLong.of(0) : OptionalLong.empty();
+        }
+        LongUnaryOperator delayAfter = last -> Math.max(0, last - nowNanos + gapNanos);
+        long delayNanos = delayAfter.applyAsLong(lastSlotNanos.getAndUpdate(
+                last -> delayAfter.applyAsLong(last) <= waitNanosMax ? nowNanos + delayAfter.applyAsLong(last) : last));
+        return delayNanos <= waitNanosMax ? OptionalLong.of(delayNanos) : OptionalLong.empty();
+    }
+
+    private long gapNanos(int primaries) {
+        long room = engine.remainingTombstoneCapacity(); // in tombstones; Long.MAX_VALUE if ample
+        return Math.max(
+                room <= 0 ? 0 : spreadNanos / room * primaries,
+                idSpreadNanos / Math.max(1, engine.remainingWriteIdCapacity()));
     }
 }

@@ -347,6 +347,11 @@ final class NodeByteStore implements ByteStore {
     }
 
     @Override
+    public void rememberWriteId(String key, WriteId id) {
+        node.requests().rememberBatchedWriteId(store, encodeKey(key), id);
+    }
+
+    @Override
     public void endTurn(String key, long caller) {
         node.requests().endTurn(store, encodeKey(key), caller);
     }

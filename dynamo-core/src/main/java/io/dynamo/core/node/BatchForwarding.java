@@ -16,12 +16,15 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Scatter;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Written;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -34,6 +37,9 @@ import java.util.function.Supplier;
 public final class BatchForwarding {
 
     private static final int REMEMBERED_BATCHES_MAX = 1_024;
+
+    /** If the throttle would delay a batch for longer than its timeout divided by this, its puts wait one by one. */
+    private static final int THROTTLE_DIVISOR = 16;
 
     private final NodeServices services;
     private final LocalRequests requests;
@@ -79,6 +85,30 @@ public final class BatchForwarding {
 
     /** Writes many keys like {@link BatchDispatcher#write}, but each at its coordinator. They must fit into one message. */
     public CompletableFuture<List<Written<CoordinatedWrite>>> write(
+            String store,
+            long generation,
+            List<Map.Entry<StoredKey, WriteCommand>> puts,
+            WritePlan plan,
+            boolean isBulk) {
+        long values =
+                puts.stream().filter(put -> put.getValue().value() != null).count();
+        RoutingTable table = routing.get();
+        int primaries = Math.min(table.quorum(store).n(), table.preferenceList(0).length);
+        OptionalLong delay = lanes.putThrottle.reserveSlots(
+                (int) values, primaries, services.runtime().nanoTime(), plan.timeoutNanos() / THROTTLE_DIVISOR);
+        if (delay.isEmpty()) {
+            return CompletableFuture.completedFuture(Collections.nCopies(puts.size(), Written.of(Fate.NOT_APPLIED)));
+        }
+        long delayNanos = delay.getAsLong();
+        return delayNanos == 0
+                ? send(store, generation, puts, plan, isBulk)
+                : services.runtime()
+                        .delay(delayNanos)
+                        .thenCompose(_ -> send(
+                                store, generation, puts, plan.withTimeout(plan.timeoutNanos() - delayNanos), isBulk));
+    }
+
+    private CompletableFuture<List<Written<CoordinatedWrite>>> send(
             String store,
             long generation,
             List<Map.Entry<StoredKey, WriteCommand>> puts,

@@ -172,6 +172,13 @@ public final class LocalRequests {
         lane.lane().executeFromApplication(() -> lane.coordinator().rememberWriteId(storedKey, id, sent));
     }
 
+    /** Remembers the id of a write whose batch has ended, if this node has its version. */
+    public void rememberBatchedWriteId(String store, byte[] key, WriteId id) {
+        StoredKey storedKey = services.storedKeyOf(store, key);
+        NodeLane lane = lanes.of(storedKey.partition());
+        lane.lane().executeFromApplication(() -> lane.coordinator().rememberBatchedWriteId(storedKey, id));
+    }
+
     /** Ends the turn of a caller that will not write. If the lane is full, the turn ends by its timer instead. */
     public void endTurn(String store, byte[] key, long caller) {
         StoredKey storedKey = services.storedKeyOf(store, key);

@@ -54,7 +54,7 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     final ByteStore store;
     final boolean isBulk;
     private final String name;
-    private final Environment environment;
+    final Environment environment;
     private final NodeRuntime runtime;
     private final Runnable dispatchTask = this::dispatch;
 
@@ -68,6 +68,9 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     private int generation;
 
     private long overdueNanos;
+    /** How many threads are {@linkplain #collectDuring collecting} requests. */
+    private int collectors;
+
     private boolean isTimerSet;
     private boolean isDispatchDue;
     private volatile long bypassEndNanos;
@@ -92,6 +95,9 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
      */
     abstract CompletableFuture<Runnable> send(List<Q> batch, RequestOptions shared, long leftNanos);
 
+    /** Runs after each batch. It has succeeded fast if most requests have got a result within 100 ms. */
+    void onBatchEnded(int requests, boolean hasSucceededFast) {}
+
     /** Sends a request at once, or adds it to the next batch. In that case the request itself is returned. */
     final CompletableFuture<R> submit(Q request, long nowNanos) {
         long leftNanos = request.deadlineNanos - nowNanos;
@@ -101,7 +107,7 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
         int started;
         boolean waits;
         synchronized (this) {
-            waits = isBulk || !waiting.isEmpty() || isBusy(nowNanos);
+            waits = isBulk || collectors > 0 || !waiting.isEmpty() || isBusy(nowNanos);
             started = waits ? generation : begin(1, nowNanos);
             if (waits && !add(request, nowNanos)) {
                 return request;
@@ -112,6 +118,10 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
             return request;
         }
         CompletableFuture<R> sent = Failures.attempt(() -> request.sendAlone(leftNanos));
+        if (sent.isDone()) {
+            // It has needed no message, so a batch would save nothing.
+            bypassEndNanos = nowNanos + OVERDUE_NANOS;
+        }
         var _ = sent.whenComplete((_, _) -> end(1, started));
         return sent;
     }
@@ -129,8 +139,12 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     private boolean add(Q request, long nowNanos) {
         waiting.add(request);
         waitingBytes += request.bytes;
-        setTimer(isBusy(nowNanos) ? overdueNanos - nowNanos : OVERDUE_NANOS);
+        setTimer(untilOverdueNanos(nowNanos));
         return waiting.size() >= WAITING_KEYS_MAX || waitingBytes >= WAITING_BYTES_MAX;
+    }
+
+    private long untilOverdueNanos(long nowNanos) {
+        return isBusy(nowNanos) ? overdueNanos - nowNanos : OVERDUE_NANOS;
     }
 
     private boolean isBusy(long nowNanos) {
@@ -152,12 +166,27 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     private void end(int requests, int started) {
         synchronized (this) {
             busy -= started == generation ? requests : 0;
-            if (waiting.isEmpty() || busy >= BUSY_REQUESTS || isDispatchDue) {
+            if (waiting.isEmpty() || busy >= BUSY_REQUESTS || collectors > 0 || isDispatchDue) {
                 return;
             }
             isDispatchDue = true;
         }
         runtime.answers().execute(dispatchTask);
+    }
+
+    /** Runs a task that does not block, and lets the requests that it causes go together. */
+    final void collectDuring(Runnable task) {
+        synchronized (this) {
+            collectors++;
+        }
+        try {
+            task.run();
+        } finally {
+            synchronized (this) {
+                collectors--;
+            }
+            end(/* requests= */ 0, /* started= */ 0);
+        }
     }
 
     /** The timer is never cancelled. It finds work only if the requests in flight are slow, or a flush is missing. */
@@ -182,8 +211,8 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
                 return;
             }
             long nowNanos = runtime.nanoTime();
-            if (isBusy(nowNanos)) {
-                setTimer(overdueNanos - nowNanos);
+            if (isBusy(nowNanos) || collectors > 0) {
+                setTimer(untilOverdueNanos(nowNanos));
                 return;
             }
         }
@@ -255,10 +284,12 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
                 rest.add(request);
             }
         }
-        if (rest.size() >= BUSY_REQUESTS && 2 * rest.size() > requests.size()) {
-            long nowNanos = runtime.nanoTime();
+        long nowNanos = runtime.nanoTime();
+        boolean wasOfUse = 2 * rest.size() <= requests.size();
+        if (!wasOfUse && rest.size() >= BUSY_REQUESTS) {
             bypassEndNanos = nowNanos + Math.min(BYPASS_NANOS_MAX, BYPASS_FACTOR * (nowNanos - startNanos));
         }
+        onBatchEnded(requests.size(), wasOfUse && nowNanos - startNanos < LEFT_NANOS_MIN);
         if (!rest.isEmpty()) {
             runtime.answers().execute(() -> rest.forEach(this::sendAlone));
         }

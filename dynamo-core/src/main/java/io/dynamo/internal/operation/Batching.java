@@ -28,11 +28,9 @@ public final class Batching {
 
     private static Batchers batchers(Environment environment, ByteStore store, String name, boolean isBulk) {
         WriteBatcher writes = new WriteBatcher(environment, store, name, isBulk);
-        // The operations of a bulk call continue on the callback threads, so this flush follows their writes.
-        Runnable afterReads = isBulk ? () -> environment.runtime.callbacks().execute(writes::flush) : () -> {};
         return new Batchers(
-                new ReadBatcher(environment, store, name, isBulk, /* withValues= */ true, afterReads),
-                new ReadBatcher(environment, store, name, isBulk, /* withValues= */ false, afterReads),
+                new ReadBatcher(environment, store, name, isBulk, /* withValues= */ true, writes),
+                new ReadBatcher(environment, store, name, isBulk, /* withValues= */ false, writes),
                 writes);
     }
 

@@ -6,14 +6,14 @@ import java.util.concurrent.TimeUnit;
  * Limits the operations that a bulk call has in flight. Not thread-safe, except for {@link #leave}.
  *
  * <p>No fixed limit suits every cluster and value size. As in TCP's congestion control, the call's <em>own</em> window
- * grows a little with each success, and is halved with each retry. It is small enough for requests that go one by one.
+ * grows a little with each success, and is halved with each retry.
  *
  * <p>Batches need far more keys to be efficient, but one that times out leaves all its writes with unknown outcomes. So
  * the calls of a node or client share an {@link Allowance} beyond their own windows.
  */
 public final class BulkWindow {
     /** Half as many as the application's other writes may have. */
-    static final int OWN_KEYS_MAX = RequestWindow.WRITES_MIN / 2;
+    private static final int OWN_KEYS_MAX = RequestWindow.WRITES_MIN / 2;
 
     private static final int OWN_KEYS_INITIAL = 32;
     private static final int PROBE_KEYS = 8;

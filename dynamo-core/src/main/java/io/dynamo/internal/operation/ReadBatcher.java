@@ -16,19 +16,19 @@ final class ReadBatcher extends Batcher<Siblings, ReadBatcher.Read> {
     private static final int TIMEOUT_DIVISOR = 2;
 
     private final boolean withValues;
-    private final Runnable afterResults;
+    private final WriteBatcher writes;
 
-    /** {@code afterResults} runs when the results of a batch have been delivered. */
+    /** {@code writes} takes the writes that follow the reads. */
     ReadBatcher(
             Environment environment,
             ByteStore store,
             String name,
             boolean isBulk,
             boolean withValues,
-            Runnable afterResults) {
+            WriteBatcher writes) {
         super(environment, store, "get " + name, isBulk);
         this.withValues = withValues;
-        this.afterResults = afterResults;
+        this.writes = writes;
     }
 
     CompletableFuture<Siblings> read(String key, RequestOptions options, long leftNanos, long nowNanos) {
@@ -47,7 +47,7 @@ final class ReadBatcher extends Batcher<Siblings, ReadBatcher.Read> {
         batch.forEach(read -> keys.add(read.key));
         return Failures.attempt(() -> store.readBatch(keys, withValues, shared, leftNanos / TIMEOUT_DIVISOR))
                 .handle((heads, failure) -> failure == null
-                        ? () -> deliver(batch, heads)
+                        ? () -> writes.collectDuring(() -> deliver(batch, heads))
                         : () -> batch.forEach(read -> read.batchFailure = Failures.unwrap(failure)));
     }
 
@@ -57,7 +57,10 @@ final class ReadBatcher extends Batcher<Siblings, ReadBatcher.Read> {
                 batch.get(i).complete(heads.get(i).get().toSiblings());
             }
         }
-        afterResults.run();
+        if (isBulk && withValues) {
+            // The updates of a bulk call continue on the callback threads, so this flush follows their writes.
+            environment.runtime.callbacks().execute(writes::flush);
+        }
     }
 
     final class Read extends BatchedRequest<Siblings> {

@@ -45,8 +45,14 @@ public final class RequestWindow {
     public static final String READ_REFUSAL = "the read was not sent, because too many reads are queued:"
             + " start fewer at once, raise the timeout, or retry later";
 
-    /** As many gets as a node lets wait for one client. */
-    private static final int READS_MAX = 1_000;
+    /** With so few operations in flight, a get needs no permit. A node runs that many calls at once. */
+    static final int UNCOUNTED_READS = 64;
+
+    /** As many calls as a node lets wait for one client. Writes reach that number only while they travel in batches. */
+    private static final int REQUESTS_MAX = 1_000;
+
+    /** Few enough that the application's other calls do not queue for long behind them on a slow disk. */
+    private static final int BULK_REQUESTS_MAX = 64;
 
     /** A get keeps its permit for one to two such periods, so that unavailable keys do not hold up the others. */
     private static final long READ_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -56,8 +62,6 @@ public final class RequestWindow {
 
     /** Caps that half, so that the requests of a burst can spend most of a long timeout waiting for their permits. */
     private static final long SEND_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-
-    
 
     /** The number of permits in a new process, which is slow until its classes are loaded. */
     private static final int COLD_PERMITS = 16;
@@ -84,6 +88,9 @@ public final class RequestWindow {
     private final Set<Object> readers = new HashSet<>();
 
     private int permits;
+
+    /** The permits beyond that number, which batches have earned. */
+    private int batchPermits;
 
     // The requests that hold a permit: those sent in the current period, and in the previous one. Only reads have
     // periods.
@@ -121,12 +128,11 @@ public final class RequestWindow {
 
     /** A queued get holds only its key, so more of them may wait. */
     static RequestWindow forReads(NodeRuntime runtime, OperationLimit limit) {
-        return new RequestWindow(runtime, limit, READS_MAX, 2L * limit.operationsMax(), /* isForReads= */ true);
+        return new RequestWindow(runtime, limit, REQUESTS_MAX, 2L * limit.operationsMax(), /* isForReads= */ true);
     }
 
     static RequestWindow forBulk(NodeRuntime runtime, OperationLimit limit) {
-        return new RequestWindow(
-                runtime, limit, BulkWindow.OWN_KEYS_MAX, limit.operationsMax(), /* isForReads= */ false);
+        return new RequestWindow(runtime, limit, BULK_REQUESTS_MAX, limit.operationsMax(), /* isForReads= */ false);
     }
 
     /**
@@ -259,11 +265,18 @@ public final class RequestWindow {
             }
             runningBytes -= bytes;
             permits = Math.min(permitsMax, permits + (hasSucceeded ? NEW_PERMITS_PER_SUCCESS : 0));
+            batchPermits = Math.max(0, batchPermits - (hasSucceeded ? 0 : NEW_PERMITS_PER_SUCCESS));
             if (first.isEmpty() && later.isEmpty()) {
                 return;
             }
         }
         grantWaiting();
+    }
+
+    /** Widens a full window by the writes that a batch has stored quickly. Any other batch takes all that back. */
+    synchronized void onBatch(int writes, boolean hasSucceededFast) {
+        int earned = first.isEmpty() ? 0 : writes;
+        batchPermits = hasSucceededFast ? Math.min(REQUESTS_MAX - permitsMax, batchPermits + earned) : 0;
     }
 
     /** Reports that the thread of an operation has continued after its read, or has given it up. */
@@ -298,9 +311,9 @@ public final class RequestWindow {
     }
 
     private boolean hasPermit(boolean isFirst) {
-        return running + runningLonger < permits
+        return running + runningLonger < permits + batchPermits
                 && runningBytes < RUNNING_BYTES_MAX
-                && (!isFirst || readers.size() < WRITES_MIN);
+                && (!isFirst || readers.size() < WRITES_MIN + batchPermits);
     }
 
     private void take(int bytes, @Nullable Object reader) {

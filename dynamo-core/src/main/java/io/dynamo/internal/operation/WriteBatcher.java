@@ -8,6 +8,7 @@ import io.dynamo.api.Trace;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.spi.internal.ByteStore;
+import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Put;
 import io.dynamo.spi.internal.ByteStore.Write;
@@ -66,6 +67,13 @@ final class WriteBatcher extends Batcher<WriteResult, WriteBatcher.Request> {
     }
 
     @Override
+    void onBatchEnded(int requests, boolean hasSucceededFast) {
+        if (!isBulk) {
+            environment.writes.onBatch(requests, hasSucceededFast);
+        }
+    }
+
+    @Override
     Function<String, ?> destinations(RequestOptions shared) {
         return store.batchDestinations(shared, /* isWrite= */ true);
     }
@@ -73,8 +81,7 @@ final class WriteBatcher extends Batcher<WriteResult, WriteBatcher.Request> {
     @Override
     CompletableFuture<Runnable> send(List<Request> batch, RequestOptions shared, long leftNanos) {
         List<Put> puts = new ArrayList<>(batch.size());
-        batch.forEach(request ->
-                puts.add(new Put(request.key, request.write.identified(), request.options.coalescedCalls())));
+        batch.forEach(request -> puts.add(new Put(request.key, request.write, request.options.coalescedCalls())));
         CompletableFuture<List<Written<WriteResult>>> sent;
         try {
             sent = store.writeBatch(puts, shared, isBulk ? leftNanos / BULK_TIMEOUT_DIVISOR : leftNanos);
@@ -96,6 +103,8 @@ final class WriteBatcher extends Batcher<WriteResult, WriteBatcher.Request> {
         private final Write write;
         private final @Nullable CompletableFuture<Void> departure;
         private volatile boolean mayBeApplied;
+        private volatile boolean wasBatched;
+        private volatile boolean isAbandoned;
 
         Request(
                 String key,
@@ -115,6 +124,26 @@ final class WriteBatcher extends Batcher<WriteResult, WriteBatcher.Request> {
                 complete(new WriteResult(Context.none(), write.id(), "", List.of(), List.of(), Trace.EMPTY));
             } else {
                 mayBeApplied = written.fate() != Fate.NOT_APPLIED;
+            }
+            wasBatched = written.fate() != Fate.NOT_APPLIED;
+            if (mayBeApplied || (wasBatched && isAbandoned)) {
+                rememberId();
+            }
+        }
+
+        /** A caller that gives up learns the write's id, and may retry with it, even if the write has just succeeded. */
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            isAbandoned = true;
+            if (wasBatched) {
+                rememberId();
+            }
+            return super.cancel(mayInterruptIfRunning);
+        }
+
+        private void rememberId() {
+            if (write.attempt() == Attempt.ANONYMOUS) {
+                store.rememberWriteId(key, write.id());
             }
         }
 

@@ -73,9 +73,12 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
 
     /** Groups the puts that directly follow this one, and lets the last one run. Returns it, or this put if alone. */
     private CoalescingPut startGroup() {
-        List<UpdateQueue.Turn> group = queuedBehind(UpdateQueue.ALL_ARRIVALS).stream()
-                .takeWhile(next -> next.operation instanceof CoalescingPut put && mayBeOverwrittenBy(put))
-                .toList();
+        List<UpdateQueue.Turn> behind = queuedBehind(UpdateQueue.ALL_ARRIVALS);
+        List<UpdateQueue.Turn> group = behind.isEmpty()
+                ? behind
+                : behind.stream()
+                        .takeWhile(next -> next.operation instanceof CoalescingPut put && mayBeOverwrittenBy(put))
+                        .toList();
         if (group.isEmpty()) {
             return this;
         }
@@ -115,6 +118,11 @@ final class CoalescingPut extends QueuedOperation<WriteResult> {
         // An interrupt cancels the returned future, but a write that other puts depend on must continue.
         boolean writesForGroup = lastOfGroup != null;
         return writesForGroup ? sent.copy() : sent;
+    }
+
+    @Override
+    protected boolean runsApplicationCode() {
+        return false;
     }
 
     @Override

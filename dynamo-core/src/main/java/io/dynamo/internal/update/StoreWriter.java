@@ -55,6 +55,9 @@ public final class StoreWriter<V> {
     /** Whether updates take turns with those of other nodes and clients. Those of counters and carts commute. */
     final boolean takesTurns;
 
+    /** Whether the codec, the reconciler and the function of each update are the library's own. */
+    final boolean isForCounters;
+
     public StoreWriter(StoreHandle<V> store, FailedUpdates failedUpdates) {
         this.store = store;
         this.queue = new UpdateQueue();
@@ -63,26 +66,28 @@ public final class StoreWriter<V> {
         this.failedUpdates = failedUpdates;
         this.caller = store.environment().newCaller();
         this.takesTurns = store.reconciler() != AddWinsCart.RECONCILER;
+        this.isForCounters = false;
     }
 
-    private StoreWriter(StoreHandle<V> view, StoreWriter<V> original, boolean takesTurns) {
+    private StoreWriter(StoreHandle<V> view, StoreWriter<V> original, boolean isForCounters) {
         this.store = view;
         this.queue = original.queue;
         this.lastDots = original.lastDots;
         this.compaction = original.compaction;
         this.failedUpdates = original.failedUpdates;
         this.caller = original.caller;
-        this.takesTurns = takesTurns;
+        this.takesTurns = original.takesTurns && !isForCounters;
+        this.isForCounters = isForCounters;
     }
 
     /** Returns a writer for another view of the same store. The writes of both are ordered together. */
     public StoreWriter<V> forView(StoreHandle<V> view) {
-        return new StoreWriter<>(view, this, takesTurns);
+        return new StoreWriter<>(view, this, isForCounters);
     }
 
-    /** Returns a writer for the same view, whose updates take no turns with those of other nodes and clients. */
-    public StoreWriter<V> commuting() {
-        return new StoreWriter<>(store, this, /* takesTurns= */ false);
+    /** Returns a writer for the increments of counters, which commute, and so take no turns. */
+    public StoreWriter<V> forCounters() {
+        return new StoreWriter<>(store, this, /* isForCounters= */ true);
     }
 
     /** Encodes the value of a put, or refuses a value that only an update may write. */

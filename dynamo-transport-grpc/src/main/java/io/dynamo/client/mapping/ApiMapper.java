@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.Context;
 import io.dynamo.api.RequestOptions;
+import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
 import io.dynamo.api.WriteResult;
 import io.dynamo.client.proto.GetResponse;
@@ -91,7 +92,7 @@ public final class ApiMapper {
     }
 
     public static WriteResponse result(WriteResult result, long ring) {
-        return WriteResponse.newBuilder()
+        WriteResponse.Builder response = WriteResponse.newBuilder()
                 .setContext(token(result.context()))
                 .setSealingKey(
                         result.context() instanceof SealingContext sealing
@@ -101,9 +102,11 @@ public final class ApiMapper {
                 .setCoordinator(result.coordinator())
                 .addAllAcknowledged(result.acknowledged())
                 .addAllHinted(result.hinted())
-                .setTrace(TraceMapper.toProto(result.trace()))
-                .setRing(ring)
-                .build();
+                .setRing(ring);
+        if (!result.trace().equals(Trace.EMPTY)) {
+            response.setTrace(TraceMapper.toProto(result.trace()));
+        }
+        return response.build();
     }
 
     public static WriteResponse refusal(TurnRefusal refusal, long ring) {
@@ -138,8 +141,10 @@ public final class ApiMapper {
                 .setLowWatermarkMillis(read.lowWatermarkMillis())
                 .setSessionExpired(read.sessionExpired())
                 .addAllAnswered(read.answered())
-                .setTrace(TraceMapper.toProto(read.trace()))
                 .setRing(ring);
+        if (!read.trace().equals(Trace.EMPTY)) {
+            response.setTrace(TraceMapper.toProto(read.trace()));
+        }
         if (read.context() instanceof SealingContext sealing) {
             response.setSealingKey(UnsafeByteOperations.unsafeWrap(sealing.sealingKey()));
         }

@@ -87,7 +87,7 @@ public final class Records<R extends Record> {
 
     private Records(Records<R> observed) {
         this.mapper = observed.mapper;
-        this.store = observed.store.commuting();
+        this.store = observed.store.forCounters();
         this.lenient = observed.lenient;
         this.calls = Calls.UNOBSERVED;
     }

@@ -13,7 +13,7 @@ final class WithoutTurn {
 
     static TypedStore<Document> documents(Dynamo node, String store) {
         return TypedStore.of(node.store(store, Document.CODEC, Document.RECONCILER))
-                .commuting();
+                .forCounters();
     }
 
     static <R extends Record> void update(Dynamo node, String store, String key, R initial, UnaryOperator<R> change) {

@@ -43,6 +43,9 @@ class LaneQueueTest {
     private static final int SENT = 16;
     private static final int TURNED_AWAY = SENT - (QUEUE - 1);
 
+    /** A traced call joins no batch, and so has its own messages. */
+    private static final Option ALONE = Option.trace();
+
     private static TestCluster cluster(int nodes) {
         return TestCluster.of(
                 nodes,
@@ -107,7 +110,7 @@ class LaneQueueTest {
             String key = keyThatBReadsFrom(cluster, "a");
             cluster.network.hold(message -> isRequest(message, "a", GetReplicaRequest.class));
             List<CompletableFuture<ReadResult<String>>> results =
-                    send(i -> cluster.text("b").async().get(key));
+                    send(i -> cluster.text("b").async().get(key, ALONE));
             whileBusy(cluster, "a", key, 1);
 
             cluster.time.run(Duration.ofMillis(5));
@@ -133,7 +136,7 @@ class LaneQueueTest {
         try (TestCluster cluster = cluster(2)) {
             cluster.network.hold(message -> isRequest(message, "a", PutReplicaRequest.class));
             List<CompletableFuture<WriteResult>> puts =
-                    send(i -> cluster.text("b").async().put("k", "v" + i, Context.none()));
+                    send(i -> cluster.text("b").async().put("k", "v" + i, Context.none(), ALONE));
             whileBusy(cluster, "a", "k", 1);
 
             cluster.time.run(Duration.ofMillis(5));
@@ -186,7 +189,7 @@ class LaneQueueTest {
             String key = cluster.keyNotOn("d", 3);
             cluster.network.hold(message -> message.is(CoordinatePutRequest.class));
             List<CompletableFuture<WriteResult>> puts =
-                    send(i -> cluster.text("d").async().put(key, "v" + i, Context.none()));
+                    send(i -> cluster.text("d").async().put(key, "v" + i, Context.none(), ALONE));
             String coordinator =
                     cluster.network.sent(CoordinatePutRequest.class).get(0).to();
             // Each frame arrives twice. For some writes only one copy is queued, and the other must not be refused.

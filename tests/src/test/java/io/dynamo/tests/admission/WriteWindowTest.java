@@ -3,22 +3,23 @@ package io.dynamo.tests.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dynamo.tests.scripted.TestNetwork.Sent;
-import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
-import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.api.AsyncStore;
 import io.dynamo.api.Context;
 import io.dynamo.api.Outcome;
 import io.dynamo.api.OverloadedException;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PutReplicaResponse;
 import io.dynamo.internal.operation.RequestWindow;
 import io.dynamo.tests.scripted.TestCluster;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -40,8 +41,16 @@ class WriteWindowTest {
                 .toList();
     }
 
-    private static boolean isAcknowledgementOrBatch(Sent sent) {
-        return sent.is(PutReplicaResponse.class) || (sent.message() instanceof BatchReplicaRequest batch && batch.isWrite());
+    private static void loseAcknowledgements(TestCluster cluster) {
+        Set<Long> batches = new HashSet<>();
+        cluster.network.lose(sent -> {
+            if (sent.message() instanceof BatchReplicaRequest batch && batch.isWrite()) {
+                batches.add(sent.envelope().request());
+            }
+            return sent.is(PutReplicaResponse.class)
+                    || (sent.is(BatchReplicaResponse.class)
+                            && batches.contains(sent.envelope().request()));
+        });
     }
 
     private static void assertRefused(CompletableFuture<?> put) {
@@ -171,21 +180,21 @@ class WriteWindowTest {
     @Test
     void stalledWrites_stopTheReadsOfFurtherOnes() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.network.lose(WriteWindowTest::isAcknowledgementOrBatch);
+            loseAcknowledgements(cluster);
             cluster.engine("a").recordsRead = 0;
             var all = puts(cluster, true, 0, 3_000);
             cluster.time.run(Duration.ofMillis(100));
 
             assertThat(all).noneMatch(CompletableFuture::isDone);
-            // A window of writes reads its keys three times, and a window of reads waits behind it.
-            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 5 * RequestWindow.WRITES_MIN);
+            // A window of writes reads its keys up to four times, and a window of reads waits behind it.
+            assertThat(cluster.engine("a").recordsRead).isStrictlyBetween(16, 6 * RequestWindow.WRITES_MIN);
         }
     }
 
     @Test
     void newProcess_sendsFewWritesAtOnce() {
         try (TestCluster cluster = TestCluster.of(3)) {
-            cluster.network.lose(WriteWindowTest::isAcknowledgementOrBatch);
+            loseAcknowledgements(cluster);
             var all = puts(cluster, false, 0, 100);
             cluster.time.run(Duration.ofMillis(100));
 
