@@ -62,12 +62,14 @@ final class Router {
     }
 
     /** Returns the route of each of many keys. It is computed once for each preference list. Not thread-safe. */
-    Function<String, Route> batchRoutes(Function<String, Route> route) {
+    Function<String, Route> batchRoutes(String store, boolean rotates, Function<String, Route> route) {
         ClientRing known = ring.currentRing();
+        // If all nodes are primaries and take turns, every key prefers the same one, and need not be hashed.
+        boolean isByKey = followsRing && !(rotates && known.members().size() <= ring.replicasOf(store));
         IdentityHashMap<List<Address>, Route> routes = new IdentityHashMap<>();
         KeyHasher hasher = new KeyHasher();
         return key -> routes.computeIfAbsent(
-                followsRing ? known.preferenceList(key, hasher) : known.members(), _ -> route.apply(key));
+                isByKey ? known.preferenceList(key, hasher) : known.members(), _ -> route.apply(key));
     }
 
     /** Returns the route along a key's preference list, even if the client otherwise sends its requests to any node. */

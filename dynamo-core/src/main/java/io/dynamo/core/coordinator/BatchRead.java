@@ -34,14 +34,20 @@ final class BatchRead extends BatchPart<Optional<CoordinatedRead>> {
             boolean isSampled,
             Batch.Share share,
             CompletableFuture<List<Optional<CoordinatedRead>>> result) {
-        super(coordinator, store, terms(plan.r(), plan.askAll() || isSampled), plan.timeoutNanos(), share, result);
+        super(
+                coordinator,
+                store,
+                terms(plan.r(), isSampled, withValues || !share.isBulk()),
+                plan.timeoutNanos(),
+                share,
+                result);
         this.withValues = withValues;
         this.plan = plan;
     }
 
-    private static Terms terms(int r, boolean asksAll) {
-        int asked = asksAll ? Integer.MAX_VALUE : r;
-        return new Terms(Quorum.Kind.READ, r, asked, /* isSynced= */ false, /* isShortcut= */ true, asksAll);
+    private static Terms terms(int r, boolean isSampled, boolean isShortcut) {
+        int asked = isSampled ? Integer.MAX_VALUE : r;
+        return new Terms(Quorum.Kind.READ, r, asked, /* isSynced= */ false, isShortcut, isSampled);
     }
 
     void start(List<StoredKey> keys) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Groups the concurrent reads, or writes, of one store into batches (ADR 0060). Thread-safe.
@@ -36,8 +37,11 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
 
     private static final long OVERDUE_NANOS_PER_REQUEST = TimeUnit.MICROSECONDS.toNanos(20);
 
-    /** A request with less time left could not afford a batch that gives it no result. */
-    private static final long LEFT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    /**
+     * An answer within this time is quick. Single calls share batches only after one, because a node ends their batch
+     * after its failover delay. A request with less time left could not afford a batch that gives it no result.
+     */
+    private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Limits the size of a response, in which each record may have 16 KiB. */
     private static final int BATCH_KEYS_MAX = 512;
@@ -75,6 +79,9 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     private boolean isDispatchDue;
     private volatile long bypassEndNanos;
 
+    /** Whether an answer has been quick since the last slow batch that was of little use. */
+    private volatile boolean isNear;
+
     Batcher(Environment environment, ByteStore store, String name, boolean isBulk) {
         this.environment = environment;
         this.runtime = environment.runtime;
@@ -95,13 +102,13 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
      */
     abstract CompletableFuture<Runnable> send(List<Q> batch, RequestOptions shared, long leftNanos);
 
-    /** Runs after each batch. It has succeeded fast if most requests have got a result within 100 ms. */
+    /** Runs after each batch. It has succeeded fast if most requests have got a quick result. */
     void onBatchEnded(int requests, boolean hasSucceededFast) {}
 
     /** Sends a request at once, or adds it to the next batch. In that case the request itself is returned. */
     final CompletableFuture<R> submit(Q request, long nowNanos) {
         long leftNanos = request.deadlineNanos - nowNanos;
-        if (!isBulk && (nowNanos - bypassEndNanos < 0 || leftNanos < LEFT_NANOS_MIN)) {
+        if (!isBulk && (nowNanos - bypassEndNanos < 0 || leftNanos < QUICK_NANOS)) {
             return request.sendAlone(leftNanos);
         }
         int started;
@@ -122,7 +129,7 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
             // It has needed no message, so a batch would save nothing.
             bypassEndNanos = nowNanos + OVERDUE_NANOS;
         }
-        var _ = sent.whenComplete((_, _) -> end(1, started));
+        var _ = sent.whenComplete((_, failure) -> endAlone(started, nowNanos, failure));
         return sent;
     }
 
@@ -160,6 +167,13 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
         busy += requests;
         overdueNanos = nowNanos + OVERDUE_NANOS + busy * OVERDUE_NANOS_PER_REQUEST;
         return generation;
+    }
+
+    private void endAlone(int started, long startNanos, @Nullable Throwable failure) {
+        if (!isNear && failure == null && runtime.nanoTime() - startNanos < QUICK_NANOS) {
+            isNear = true;
+        }
+        end(1, started);
     }
 
     /** The answer may arrive on a thread of the network, or within a task of the node, so another thread continues. */
@@ -261,9 +275,9 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
         List<Q> requests = batch.requests;
         long startNanos = runtime.nanoTime();
         long leftNanos = batch.deadlineNanos - startNanos;
-        if (leftNanos <= 0 || (requests.size() == 1 && !isBulk)) {
+        if (leftNanos <= 0 || (!isBulk && (requests.size() == 1 || !isNear))) {
             for (Q request : requests) {
-                var _ = request.whenComplete((_, _) -> end(1, started));
+                var _ = request.whenComplete((_, failure) -> endAlone(started, startNanos, failure));
                 sendAlone(request);
             }
             return;
@@ -286,10 +300,12 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
         }
         long nowNanos = runtime.nanoTime();
         boolean wasOfUse = 2 * rest.size() <= requests.size();
+        boolean wasQuick = nowNanos - startNanos < QUICK_NANOS;
         if (!wasOfUse && rest.size() >= BUSY_REQUESTS) {
+            isNear = wasQuick;
             bypassEndNanos = nowNanos + Math.min(BYPASS_NANOS_MAX, BYPASS_FACTOR * (nowNanos - startNanos));
         }
-        onBatchEnded(requests.size(), wasOfUse && nowNanos - startNanos < LEFT_NANOS_MIN);
+        onBatchEnded(requests.size(), wasOfUse && wasQuick);
         if (!rest.isEmpty()) {
             runtime.answers().execute(() -> rest.forEach(this::sendAlone));
         }

@@ -17,6 +17,9 @@ final class Relay<R> extends CompletableFuture<Step<R>> {
     }
 
     static <T, R> Step<R> of(Step.Await<T, R> await) {
+        if (await.request().isDone()) {
+            return await;
+        }
         Relay<R> relay = new Relay<>(await.request());
         var _ = await.request().whenComplete((answer, failure) -> {
             if (failure == null) {

@@ -51,8 +51,8 @@ public final class RequestWindow {
     /** As many calls as a node lets wait for one client. Writes reach that number only while they travel in batches. */
     private static final int REQUESTS_MAX = 1_000;
 
-    /** Few enough that the application's other calls do not queue for long behind them on a slow disk. */
-    private static final int BULK_REQUESTS_MAX = 64;
+    /** Half as many as the application's other writes may have. */
+    private static final int BULK_REQUESTS_MAX = WRITES_MIN / 2;
 
     /** A get keeps its permit for one to two such periods, so that unavailable keys do not hold up the others. */
     private static final long READ_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -87,7 +87,7 @@ public final class RequestWindow {
     /** The operations that have been permitted to read, and have not begun to process the answer. */
     private final Set<Object> readers = new HashSet<>();
 
-    private int permits;
+    private volatile int permits; // changed under the lock
 
     /** The permits beyond that number, which batches have earned. */
     private int batchPermits;
@@ -271,6 +271,11 @@ public final class RequestWindow {
             }
         }
         grantWaiting();
+    }
+
+    /** Returns whether only a few requests have succeeded yet. */
+    boolean isCold() {
+        return permits < permitsMax;
     }
 
     /** Widens a full window by the writes that a batch has stored quickly. Any other batch takes all that back. */
