@@ -213,6 +213,7 @@ final class MembershipCodec {
                 .setLowWatermarkMillis(heartbeat.lowWatermark().millis())
                 .setLowWatermarkMayRise(heartbeat.lowWatermark().mayRise())
                 .addAllHandoffTargets(heartbeat.handoffTargets())
+                .setServesBatches(heartbeat.servesBatches())
                 .setStoresDigest(heartbeat.stores().digest());
         heartbeat
                 .stores()
@@ -258,7 +259,8 @@ final class MembershipCodec {
                 in.getHost().isEmpty() ? null : address(in.getHost(), in.getPort()),
                 new Heartbeat.Definitions(in.getStoresDigest(), decode(in.getStoresList())),
                 new Heartbeat.Watermark(in.getLowWatermarkMillis(), in.getLowWatermarkMayRise()),
-                List.copyOf(in.getHandoffTargetsList()));
+                List.copyOf(in.getHandoffTargetsList()),
+                in.getServesBatches());
     }
 
     private static StorageState decodeStorageState(int index) {

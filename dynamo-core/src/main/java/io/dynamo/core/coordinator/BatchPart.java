@@ -86,16 +86,20 @@ abstract class BatchPart<R> extends CoordinatedRequest {
     /**
      * Returns the preference list of a key if it can be batched, and otherwise null. That requires that the part has
      * room and time, all primaries are up, and the key is not traced. Its partition must
-     * neither be moving to other nodes nor be recovering from data loss.
+     * neither be moving to other nodes nor be recovering from data loss. A single call must also have its quorum in this
+     * region, or the others in its batch would wait for the distance too.
      */
     final @Nullable PreferenceList listIfBatchable(StoredKey key) {
         PreferenceList list = PreferenceList.of(routing, store.name(), key.partition());
+        int near = 0;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             if (!list.peers()[rank].isUp()) {
                 return null;
             }
+            near += CoordinatorSelection.isNear(list.peers()[rank]) ? 1 : 0;
         }
-        boolean isBatchable = loadedBytes < LOADED_BYTES_MAX
+        boolean isBatchable = (share.isBulk() || near >= list.capped(terms.required()))
+                && loadedBytes < LOADED_BYTES_MAX
                 && hasRoomFor(0)
                 && slice.hasTime()
                 && routing == coordinator.routing()

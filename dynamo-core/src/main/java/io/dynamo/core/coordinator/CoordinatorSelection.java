@@ -40,19 +40,26 @@ public final class CoordinatorSelection {
         return ordered.toArray(Peer[]::new);
     }
 
-    /** Returns the primary that coordinates a write in a batch; this node if it is one, and null if none is up. Thread-safe. */
-    public static @Nullable Peer forBatch(RoutingTable routing, StoredKey key) {
+    /** Returns the primary that coordinates a write in a batch; this node if it is one, and null if none responds. Thread-safe. */
+    public static @Nullable Peer forBatch(RoutingTable routing, StoredKey key, long nowNanos) {
         PreferenceList list = PreferenceList.of(routing, key.store(), key.partition());
         Peer best = null;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             Peer peer = list.peers()[rank];
             if (peer.isSelf()) {
                 return peer;
-            } else if (peer.isUp() && (best == null || peer.cost() < best.cost())) {
+            } else if (peer.isUp()
+                    && SequencerSelection.silenceLeftNanos(peer, nowNanos) > 0
+                    && (best == null || peer.cost() < best.cost())) {
                 best = peer;
             }
         }
         return best;
+    }
+
+    /** Returns whether a peer is in this node's region. Single calls are batched only there. */
+    public static boolean isNear(Peer peer) {
+        return peer.isSelf() || peer.distanceNanos() < ReadRequest.SAME_REGION_NANOS;
     }
 
     private static boolean isHealthyOther(Peer peer) {

@@ -22,16 +22,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the writes of a batch to one of their primaries, once. Without its answer, their outcomes are unknown. It
- * waits for that answer as an update waits for its {@link Sequencer}: while the node is busy, but not if it has paused.
+ * Forwards the writes of a batch to one of their primaries. Without its answer, their outcomes are unknown.
+ *
+ * <p>Updates wait as they do for a {@link Sequencer}: while the node is busy, but not if it has paused. Other writes of
+ * single calls wait no longer than a batch lasts. A bulk call's large batch is not resent, and its updates wait for as
+ * long as the node is up.
  */
 final class ForwardBatch extends CoordinatedRequest {
-
     private final Peer primary;
+    private final long incarnationId;
     private final SequencerWait wait;
     private final List<Map.Entry<StoredKey, WriteCommand>> puts;
     private final WritePlan plan;
-    private boolean isBulk;
+    private final CoordinateBatchRequest message;
     private final CompletableFuture<List<Written<CoordinatedWrite>>> result;
 
     ForwardBatch(
@@ -40,49 +43,60 @@ final class ForwardBatch extends CoordinatedRequest {
             Peer primary,
             List<Map.Entry<StoredKey, WriteCommand>> puts,
             WritePlan plan,
+            boolean isBulk,
             CompletableFuture<List<Written<CoordinatedWrite>>> result) {
         super(coordinator, store, plan.timeoutNanos(), /* recorder= */ null);
         this.primary = primary;
+        this.incarnationId = primary.incarnationId();
         Peer[] members =
                 coordinator.routing().preferenceList(puts.getFirst().getKey().partition());
-        this.wait = new SequencerWait(primary, members, startNanos, plan, failoverNanos());
+        this.wait = new SequencerWait(primary, members, startNanos, plan, timing.forwardNanos());
         this.puts = puts;
         this.plan = plan;
+        this.message =
+                new CoordinateBatchRequest(puts.stream().map(this::forwarded).toList(), isBulk);
         this.result = result;
     }
 
-    void start(boolean isBulk) {
-        this.isBulk = isBulk;
+    private CoordinatePutRequest forwarded(Map.Entry<StoredKey, WriteCommand> put) {
+        return new CoordinatePutRequest(
+                store.name(),
+                put.getKey().key(),
+                put.getValue().withAttempt(Attempt.FIRST),
+                plan.acks(),
+                plan.sequencing());
+    }
+
+    void start() {
         requests.add(this);
-        List<CoordinatePutRequest> forwarded = puts.stream()
-                .map(put -> new CoordinatePutRequest(
-                        store.name(),
-                        put.getKey().key(),
-                        put.getValue().withAttempt(Attempt.FIRST),
-                        plan.acks(),
-                        plan.sequencing()))
-                .toList();
         boolean wasConnected = primary.isLinked();
-        if (send(primary, new CoordinateBatchRequest(forwarded, isBulk))) {
-            wakeIn(wait.onSent(requests.nanoTime()));
-        } else { // The connection may have broken after it delivered the message.
+        if (!sendBatch()) {
+            // The connection may have broken after it delivered the message.
             endAll(wasConnected ? Fate.UNKNOWN : Fate.NOT_APPLIED);
         }
     }
 
+    /** A primary that has restarted could answer that a write is not applied, although an earlier copy has applied it. */
+    private boolean sendBatch() {
+        boolean isSent = primary.incarnationId() == incarnationId
+                && send(primary, message)
+                && primary.incarnationId() == incarnationId;
+        if (isSent) {
+            wakeIn(wait.onSent(requests.nanoTime()));
+        }
+        return isSent;
+    }
+
     @Override
     protected void onResponse(Peer from, Message.Response response) {
-        if (response instanceof ProbeResponse) {
-            return;
-        }
         if (response instanceof CoordinateBatchResponse answer && answer.fates().size() == puts.size()) {
             for (int i = 0; i < puts.size(); i++) {
-                if (answer.fates().get(i) == Fate.STORED && !isBulk) {
+                if (answer.fates().get(i) == Fate.STORED && !message.isBulk()) {
                     recordWrite(puts.get(i).getKey());
                 }
             }
             end(Written.join(answer.fates(), answer.results(), this::resultOf));
-        } else {
+        } else if (!(response instanceof ProbeResponse)) {
             // Even a rejection proves nothing, as the network may deliver the message twice.
             onClose();
         }
@@ -94,22 +108,25 @@ final class ForwardBatch extends CoordinatedRequest {
                 .orElse(null);
     }
 
-    /** The batch is never resent: a primary that has restarted could answer that a write is not applied, although it is. */
     @Override
     protected void onWake(long nowNanos) {
-        // The large batch of a bulk call may keep a healthy node from answering anything.
-        SequencerWait.Action action = isBulk ? SequencerWait.Action.PROBE : wait.onWake(nowNanos);
-        if (nowNanos >= deadlineNanos || !primary.isUp() || action == SequencerWait.Action.GIVE_UP) {
+        SequencerWait.Action action = wait.onWake(nowNanos);
+        boolean isOver = message.isBulk()
+                ? !plan.takesTurn() && SequencerSelection.silenceLeftNanos(primary, nowNanos) <= 0
+                : action == SequencerWait.Action.GIVE_UP
+                        || (!plan.takesTurn() && elapsedNanos() > failoverNanos() + timing.slowPrimaryNanos());
+        if (isOver || nowNanos >= deadlineNanos || !primary.isUp()) {
             onClose();
-        } else if (isBulk) {
-            primary.requestProbe();
-            wakeIn(timing.forwardNanos());
-        } else {
-            if (action != SequencerWait.Action.WAIT) {
-                primary.recordRequest(nowNanos);
-                send(primary, new ProbeRequest(puts.getFirst().getKey().partition()));
+        } else if (action == SequencerWait.Action.RESEND && !message.isBulk()) {
+            if (!sendBatch()) {
+                onClose();
             }
-            wakeIn(wait.onSent(nowNanos));
+        } else {
+            // Its other answers may wait for a slow sync, and must not make it look silent: it may yet refuse some
+            // writes.
+            primary.recordRequest(nowNanos);
+            send(primary, new ProbeRequest(puts.getFirst().getKey().partition()));
+            wakeIn(wait.delayNanos(nowNanos));
         }
     }
 

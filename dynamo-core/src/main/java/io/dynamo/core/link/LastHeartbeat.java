@@ -23,10 +23,11 @@ record LastHeartbeat(
         long clusterState,
         long wallMillis,
         long storesDigest,
-        Heartbeat.Watermark lowWatermark) {
+        Heartbeat.Watermark lowWatermark,
+        boolean servesBatches) {
 
     static final LastHeartbeat NONE =
-            new LastHeartbeat(0, 1, true, false, StorageState.WRITABLE, 0, 0, 0, 0, Heartbeat.Watermark.NONE);
+            new LastHeartbeat(0, 1, true, false, StorageState.WRITABLE, 0, 0, 0, 0, Heartbeat.Watermark.NONE, false);
 
     static LastHeartbeat of(Heartbeat heartbeat, long nanos) {
         return new LastHeartbeat(
@@ -39,7 +40,8 @@ record LastHeartbeat(
                 heartbeat.clusterState(),
                 heartbeat.wallMillis(),
                 heartbeat.stores().digest(),
-                heartbeat.lowWatermark());
+                heartbeat.lowWatermark(),
+                heartbeat.servesBatches());
     }
 
     /** Returns a lower bound of the member's wall clock, which may run 0.2 % slower than ours; 0 if it is unknown. */

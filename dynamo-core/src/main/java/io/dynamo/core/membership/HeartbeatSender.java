@@ -199,7 +199,8 @@ final class HeartbeatSender {
                 states.ownAddress(),
                 new Heartbeat.Definitions(services.stores().digest(), definitions),
                 new Heartbeat.Watermark(services.lowWatermark().storedMillis(), canReadAll),
-                self.handoffTargets());
+                self.handoffTargets(),
+                /* servesBatches= */ true);
     }
 
     /** Sends an extra heartbeat once all links are up, so that a new cluster is ready before the next periodic one. */

@@ -19,16 +19,18 @@ import io.dynamo.internal.operation.Scatter;
 import io.dynamo.spi.internal.ByteStore.Fate;
 import io.dynamo.spi.internal.ByteStore.Written;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.SequencedSet;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Takes the writes of a batch to their coordinators, and serves those of other nodes. An update goes to its sequencer,
@@ -59,15 +61,17 @@ public final class BatchForwarding {
         this.local = local;
         this.routing = routing;
         for (NodeLane lane : lanes.all()) {
-            SequencedSet<Caller.Id> served = new LinkedHashSet<>();
+            SequencedMap<Caller.Id, CompletableFuture<BitSet>> served = new LinkedHashMap<>();
             lane.handlers().onKey(CoordinateBatchRequest.class, (caller, _, request) -> {
-                // The network may deliver a batch twice. The copy must not apply a put that was answered as not
-                // applied.
-                if (served.add(caller.id())) {
-                    serve(caller, request);
+                // A batch may arrive twice. The copy must not apply a put that was answered as not applied.
+                CompletableFuture<BitSet> first = served.get(caller.id());
+                if (first == null) {
+                    served.put(caller.id(), serve(caller, request));
+                } else if (first.isDone()) {
+                    var _ = first.thenAccept(notApplied -> replyAgain(caller, request, notApplied));
                 }
                 if (served.size() > REMEMBERED_BATCHES_MAX) {
-                    served.removeFirst();
+                    served.pollFirstEntry();
                 }
             });
         }
@@ -79,7 +83,9 @@ public final class BatchForwarding {
         Peer self = lanes.all().getFirst().services().self();
         long nowNanos = services.runtime().nanoTime();
         return key -> Objects.requireNonNullElse(
-                takesTurn ? SequencerSelection.likely(table, key, nowNanos) : CoordinatorSelection.forBatch(table, key),
+                takesTurn
+                        ? SequencerSelection.likely(table, key, nowNanos)
+                        : CoordinatorSelection.forBatch(table, key, nowNanos),
                 self);
     }
 
@@ -132,6 +138,9 @@ public final class BatchForwarding {
             List<Map.Entry<StoredKey, WriteCommand>> puts,
             WritePlan plan,
             boolean isBulk) {
+        if (!to.servesBatches() || !(isBulk || CoordinatorSelection.isNear(to))) {
+            return CompletableFuture.completedFuture(Collections.nCopies(puts.size(), Written.of(Fate.NOT_APPLIED)));
+        }
         NodeLane lane = lanes.of(puts.getFirst().getKey().partition());
         return requests.runOn(
                 lane,
@@ -147,23 +156,36 @@ public final class BatchForwarding {
                 });
     }
 
-    private void serve(Caller caller, CoordinateBatchRequest request) {
+    /** The results are not kept. A retry of each write finds them, as its version exists. */
+    private static void replyAgain(Caller caller, CoordinateBatchRequest request, BitSet notApplied) {
+        List<Fate> fates = IntStream.range(0, request.puts().size())
+                .mapToObj(i -> notApplied.get(i) ? Fate.NOT_APPLIED : Fate.UNKNOWN)
+                .toList();
+        caller.reply(new CoordinateBatchResponse(fates, List.of()));
+    }
+
+    /** Coordinates and answers a batch. Returns the indexes of the writes that it has not applied. */
+    private CompletableFuture<BitSet> serve(Caller caller, CoordinateBatchRequest request) {
         String store = request.store();
         var place = StoredKey.factory(store, services.partitions());
         List<Map.Entry<StoredKey, WriteCommand>> puts = request.puts().stream()
                 .map(put -> Map.entry(place.apply(put.key()), put.write()))
                 .toList();
         WritePlan plan = WritePlan.of(request.puts().getFirst(), caller);
-        var _ = local.write(store, services.stores().generation(store), puts, plan, request.isBulk())
-                .thenAccept(written -> {
+        return local.write(store, services.stores().generation(store), puts, plan, request.isBulk())
+                .thenApply(written -> {
+                    BitSet notApplied = new BitSet();
                     List<CoordinatePutResponse> results = new ArrayList<>();
-                    for (Written<CoordinatedWrite> each : written) {
+                    for (int i = 0; i < written.size(); i++) {
+                        Written<CoordinatedWrite> each = written.get(i);
+                        notApplied.set(i, each.fate() == Fate.NOT_APPLIED);
                         if (each.result() != null && !request.isBulk()) {
                             results.add(ReplicaRequestHandler.succeeded(each.result()));
                         }
                     }
                     caller.reply(new CoordinateBatchResponse(
                             written.stream().map(Written::fate).toList(), results));
+                    return notApplied;
                 });
     }
 }

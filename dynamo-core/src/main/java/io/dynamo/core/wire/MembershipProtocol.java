@@ -39,6 +39,7 @@ public final class MembershipProtocol {
      * @param address the address at which others reach the sender; null if the known address still applies
      * @param stores the store definitions that the sender knows
      * @param handoffTargets the ids of the members that lack writes which the sender has yet to hand off
+     * @param servesBatches whether the sender coordinates forwarded batches of any writes. An older node drops them
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
     public record Heartbeat(
@@ -59,7 +60,8 @@ public final class MembershipProtocol {
             @Nullable Address address,
             Definitions stores,
             Watermark lowWatermark,
-            List<String> handoffTargets)
+            List<String> handoffTargets,
+            boolean servesBatches)
             implements Message.Notice {
 
         /** The protocol version of this code. */

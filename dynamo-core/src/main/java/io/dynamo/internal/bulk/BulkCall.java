@@ -32,6 +32,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -69,15 +70,21 @@ import java.util.stream.Stream;
 public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Report, UnavailableException> abandoned) {
 
     public static <V> BulkCall<BulkReadResult<V>> getAll(StoreHandle<V> store, List<String> keys, Option... options) {
-        Map<String, ReadResult<V>> found = new ConcurrentHashMap<>();
+        Map<String, ReadResult<V>> found = new ConcurrentHashMap<>(keys.size());
+        Executor steps = serial(store);
         Iterator<Task> tasks = lazily(
                 new LinkedHashSet<>(keys).stream(),
                 key -> new Task(
                         key,
-                        given -> store.read(key, given).start().thenAccept(read -> found.put(key, read)),
+                        given -> store.read(key, given).start(steps).thenAccept(read -> found.put(key, read)),
                         /* valueBytes= */ 0));
         Bulk bulk = bulk(store, Verb.GET_ALL, options, tasks);
         return new BulkCall<>(bulk, report -> readResult(keys, found, report), BulkCall::stopReason);
+    }
+
+    /** The function of an {@code updateAll} may block, so its steps do not use such an executor. */
+    private static Executor serial(StoreHandle<?> store) {
+        return new SerialExecutor(store.environment().runtime.callbacks(), store.batching()::flush);
     }
 
     private static Bulk bulk(StoreHandle<?> store, Verb verb, Option[] options, Iterator<Task> tasks) {
@@ -109,11 +116,12 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
 
     public static <V> BulkCall<Long> putAll(
             StoreWriter<V> writer, Stream<? extends Map.Entry<String, ? extends V>> entries, Option... options) {
+        Executor steps = serial(writer.store);
         return writeAll(writer.store, options, entries, (String key, V value) -> {
             // The stream may reuse the object, so it is encoded at once.
             byte[] bytes = writer.encodeForPut(key, value);
             return new Task(
-                    key, given -> writer.putEncoded(key, value, bytes, given).start(), bytes.length);
+                    key, given -> writer.putEncoded(key, value, bytes, given).start(steps), bytes.length);
         });
     }
 
@@ -193,24 +201,25 @@ public record BulkCall<T>(Bulk bulk, Function<Report, T> summary, Function<Repor
             Stream<? extends Map.Entry<String, ? extends V>> entries,
             BiFunction<String, V, UnaryOperator<Optional<Document>>> toChange,
             Option... options) {
+        Executor steps = serial(writer.store);
         return writeAll(writer.store, options, entries, (String key, V value) -> {
             UnaryOperator<Optional<Document>> change = toChange.apply(key, value);
             try {
                 Optional<Document> created = change.apply(Optional.empty());
                 int bytes = Math.toIntExact(created.orElseThrow().pendingBytes());
                 var reusing = new SizedChange<Document>(bytes, old -> old.isEmpty() ? created : change.apply(old));
-                return new Task(key, update(writer, key, reusing), bytes);
+                return new Task(key, update(writer, key, reusing, steps), bytes);
             } catch (RuntimeException e) {
                 // The update runs the change again, and fails.
-                return new Task(key, update(writer, key, change), /* valueBytes= */ 0);
+                return new Task(key, update(writer, key, change, steps), /* valueBytes= */ 0);
             }
         });
     }
 
     private static Function<Option[], CompletionStage<?>> update(
-            StoreWriter<Document> writer, String key, UnaryOperator<Optional<Document>> change) {
+            StoreWriter<Document> writer, String key, UnaryOperator<Optional<Document>> change, Executor steps) {
         return options -> writer.update(key, change, options)
-                .start()
+                .start(steps)
                 .exceptionallyCompose(failure -> asFailureOfKey(writer.store, key, Failures.unwrap(failure)));
     }
 

@@ -37,6 +37,9 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
 
     private static final long OVERDUE_NANOS_PER_REQUEST = TimeUnit.MICROSECONDS.toNanos(20);
 
+    /** Bulk calls need large batches more than a low latency, so they wait this many times as long. */
+    private static final int BULK_WAIT_FACTOR = 5;
+
     /**
      * An answer within this time is quick. Single calls share batches only after one, because a node ends their batch
      * after its failover delay. A request with less time left could not afford a batch that gives it no result.
@@ -151,7 +154,11 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     }
 
     private long untilOverdueNanos(long nowNanos) {
-        return isBusy(nowNanos) ? overdueNanos - nowNanos : OVERDUE_NANOS;
+        return isBusy(nowNanos) ? overdueNanos - nowNanos : waitNanos(/* requests= */ 0);
+    }
+
+    private long waitNanos(int requests) {
+        return (OVERDUE_NANOS + requests * OVERDUE_NANOS_PER_REQUEST) * (isBulk ? BULK_WAIT_FACTOR : 1);
     }
 
     private boolean isBusy(long nowNanos) {
@@ -165,7 +172,7 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
     /** Counts requests as in flight, and returns the generation to pass to {@link #end}. */
     private int begin(int requests, long nowNanos) {
         busy += requests;
-        overdueNanos = nowNanos + OVERDUE_NANOS + busy * OVERDUE_NANOS_PER_REQUEST;
+        overdueNanos = nowNanos + waitNanos(busy);
         return generation;
     }
 
@@ -254,10 +261,20 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
                 request.onDeparture();
                 end(1, started);
             } else {
-                groupOf(request, groups, nowNanos).add(request, batches);
+                addToBatch(request, groups, batches, started, nowNanos);
             }
         }
         batches.forEach(batch -> start(batch, started));
+    }
+
+    private void addToBatch(Q request, List<Group> groups, List<Batch> batches, int started, long nowNanos) {
+        try {
+            groupOf(request, groups, nowNanos).add(request, batches);
+        } catch (RuntimeException noRoute) {
+            // The single-key path reports that to this caller alone.
+            end(1, started);
+            sendAlone(request);
+        }
     }
 
     private Group groupOf(Q request, List<Group> groups, long nowNanos) {
@@ -347,6 +364,9 @@ abstract class Batcher<R, Q extends BatchedRequest<R>> {
                         Outcome.NOT_APPLIED,
                         /* writeId= */ null,
                         request.batchFailure));
+        if (isBulk) {
+            environment.limit.keepUntil(sent);
+        }
         request.onDeparture();
         return sent;
     }

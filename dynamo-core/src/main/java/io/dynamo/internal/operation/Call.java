@@ -1,6 +1,7 @@
 package io.dynamo.internal.operation;
 
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** An operation with its first step, ready to run blocking or asynchronously. */
@@ -10,6 +11,11 @@ public record Call<R>(Operation<R> operation, Supplier<Step<R>> first) {
     }
 
     public CompletionStage<R> start() {
-        return operation.start(first, operation.environment.runtime.callbacks());
+        return start(operation.environment.runtime.callbacks());
+    }
+
+    /** Starts the call, and continues it on an executor that may run the application's code. */
+    public CompletionStage<R> start(Executor executor) {
+        return operation.start(first, executor);
     }
 }

@@ -29,6 +29,7 @@ public final class OperationLimit {
             "the values of pending writes already fill 1/16 of the heap: retry later";
 
     private final int operationsMax;
+    final boolean isForClient;
     private final String setting;
     private final Runnable onRejected;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -43,6 +44,16 @@ public final class OperationLimit {
      * @param onRejected called for each rejected operation
      */
     public OperationLimit(int operationsMax, String setting, Runnable onRejected) {
+        this(operationsMax, setting, onRejected, /* isForClient= */ false);
+    }
+
+    /** Creates the limit of a client, whose gets must also fit into the queues of the nodes. */
+    public static OperationLimit ofClient(int operationsMax) {
+        return new OperationLimit(operationsMax, "client.in-flight", () -> {}, /* isForClient= */ true);
+    }
+
+    private OperationLimit(int operationsMax, String setting, Runnable onRejected, boolean isForClient) {
+        this.isForClient = isForClient;
         this.setting = setting;
         this.operationsMax = operationsMax;
         this.onRejected = onRejected;
@@ -65,6 +76,15 @@ public final class OperationLimit {
         }
         onRejected.run();
         return false;
+    }
+
+    /** Returns whether {@link #enter} would succeed, and counts a rejection if not. */
+    boolean hasRoom() {
+        boolean hasRoom = inFlight.get() - queued.get() < operationsMax;
+        if (!hasRoom) {
+            onRejected.run();
+        }
+        return hasRoom;
     }
 
     /** Counts a value if there is room, or if it is the only one; {@link #release} must follow. */

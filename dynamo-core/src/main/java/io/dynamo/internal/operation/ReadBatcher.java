@@ -57,10 +57,6 @@ final class ReadBatcher extends Batcher<Siblings, ReadBatcher.Read> {
                 batch.get(i).complete(heads.get(i).get().toSiblings());
             }
         }
-        if (isBulk && withValues) {
-            // The updates of a bulk call continue on the callback threads, so this flush follows their writes.
-            environment.runtime.callbacks().execute(writes::flush);
-        }
     }
 
     final class Read extends BatchedRequest<Siblings> {

@@ -54,6 +54,9 @@ public final class RequestWindow {
     /** Half as many as the application's other writes may have. */
     private static final int BULK_REQUESTS_MAX = WRITES_MIN / 2;
 
+    /** A client may have that many gets in flight for each such part of its round trip, as they then queue nowhere. */
+    private static final long READ_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     /** A get keeps its permit for one to two such periods, so that unavailable keys do not hold up the others. */
     private static final long READ_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -100,6 +103,9 @@ public final class RequestWindow {
     private long previousPeriodStartNanos;
 
     private long runningBytes;
+    /** The shortest time that a get has taken; 0 before the first. */
+    private long fastestNanos;
+
     private boolean isChecking;
     private int checksWithoutProgress;
 
@@ -117,7 +123,7 @@ public final class RequestWindow {
         this.permitsMax = permitsMax;
         this.queuedMax = queuedMax;
         this.isForReads = isForReads;
-        this.permits = isForReads ? permitsMax : COLD_PERMITS;
+        this.permits = isForReads ? readPermits() : COLD_PERMITS;
         this.periodStartNanos = runtime.nanoTime();
         this.previousPeriodStartNanos = periodStartNanos;
     }
@@ -126,13 +132,20 @@ public final class RequestWindow {
         return new RequestWindow(runtime, limit, WRITES_MIN, limit.operationsMax(), /* isForReads= */ false);
     }
 
-    /** A queued get holds only its key, so more of them may wait. */
+    /** Leaves a quarter of the limit to other operations. A queued get holds only its key, so more of them may wait. */
     static RequestWindow forReads(NodeRuntime runtime, OperationLimit limit) {
-        return new RequestWindow(runtime, limit, REQUESTS_MAX, 2L * limit.operationsMax(), /* isForReads= */ true);
+        return new RequestWindow(
+                runtime,
+                limit,
+                Math.max(UNCOUNTED_READS, limit.operationsMax() / 4 * 3),
+                2L * limit.operationsMax(),
+                /* isForReads= */ true);
     }
 
-    static RequestWindow forBulk(NodeRuntime runtime, OperationLimit limit) {
-        return new RequestWindow(runtime, limit, BULK_REQUESTS_MAX, limit.operationsMax(), /* isForReads= */ false);
+    /** These operations are not in the node's or client's limit, so they must not count as queued there. */
+    static RequestWindow forBulk(NodeRuntime runtime) {
+        OperationLimit none = new OperationLimit(Integer.MAX_VALUE, "", () -> {});
+        return new RequestWindow(runtime, none, BULK_REQUESTS_MAX, Long.MAX_VALUE, /* isForReads= */ false);
     }
 
     /**
@@ -264,13 +277,24 @@ public final class RequestWindow {
                 runningLonger = Math.max(0, runningLonger - 1);
             }
             runningBytes -= bytes;
-            permits = Math.min(permitsMax, permits + (hasSucceeded ? NEW_PERMITS_PER_SUCCESS : 0));
+            if (!isForReads) {
+                permits = Math.min(permitsMax, permits + (hasSucceeded ? NEW_PERMITS_PER_SUCCESS : 0));
+            } else if (hasSucceeded && (fastestNanos == 0 || fastestNanos > READ_TRIP_NANOS)) {
+                long tookNanos = Math.max(1, runtime.nanoTime() - sentNanos);
+                fastestNanos = fastestNanos == 0 ? tookNanos : Math.min(fastestNanos, tookNanos);
+                permits = readPermits();
+            }
             batchPermits = Math.max(0, batchPermits - (hasSucceeded ? 0 : NEW_PERMITS_PER_SUCCESS));
             if (first.isEmpty() && later.isEmpty()) {
                 return;
             }
         }
         grantWaiting();
+    }
+
+    private int readPermits() {
+        long ofClient = REQUESTS_MAX * Math.max(1, fastestNanos / READ_TRIP_NANOS);
+        return limit.isForClient ? (int) Math.min(permitsMax, ofClient) : permitsMax;
     }
 
     /** Returns whether only a few requests have succeeded yet. */

@@ -7,6 +7,7 @@ import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Trace;
 import io.dynamo.api.UnavailableException;
 import io.dynamo.api.WriteResult;
+import io.dynamo.internal.runtime.NodeRuntime;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Fate;
@@ -44,11 +45,18 @@ final class WriteBatcher extends Batcher<WriteResult, WriteBatcher.Request> {
     CompletableFuture<WriteResult> write(
             String key, Write write, RequestOptions options, long leftNanos, long nowNanos) {
         boolean isOrdered = !isBulk && !write.isByKey();
-        CompletableFuture<Void> earlier = isOrdered ? departures.get(key) : null;
+        CompletableFuture<Void> earlier = isBulk ? null : departures.get(key);
         Request request =
                 new Request(key, write, options, nowNanos + leftNanos, isOrdered ? new CompletableFuture<>() : null);
         if (earlier != null) {
-            recordDeparture(key, earlier.thenRun(() -> sendAlone(request)));
+            // Only a caller that has not awaited its earlier write gets here, so the timeout counts for more than the
+            // order.
+            CompletableFuture<Void> due = earlier.copy();
+            NodeRuntime.Cancellable late = environment.runtime.schedule(leftNanos / 2, () -> due.complete(null));
+            recordDeparture(key, due.thenRun(() -> {
+                late.cancel();
+                sendAlone(request);
+            }));
             return request;
         }
         if (!options.allowsBatch() || write.attempt().isRetry() || write.contentBytes() > VALUE_BYTES_MAX) {

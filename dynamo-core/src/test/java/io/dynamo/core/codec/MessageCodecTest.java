@@ -132,7 +132,8 @@ class MessageCodecTest {
             null,
             new Heartbeat.Definitions(0x0102_0304_0506_0708L, Map.of("carts", new StoreDefinition(StoreMode.LWW, 2))),
             new Heartbeat.Watermark(1_699_999_930_000L, true),
-            List.of("b", "c"));
+            List.of("b", "c"),
+            false);
 
     /** Returns a sample of each message, and of each of its variants. */
     static List<Message> samples() {
@@ -283,7 +284,8 @@ class MessageCodecTest {
                         null,
                         Heartbeat.Definitions.NONE,
                         Heartbeat.Watermark.NONE,
-                        List.of()));
+                        List.of(),
+                        false));
     }
 
     private static List<Message> ofThoseWhoForget() {
@@ -314,7 +316,8 @@ class MessageCodecTest {
                 address,
                 Heartbeat.Definitions.NONE,
                 Heartbeat.Watermark.NONE,
-                List.of());
+                List.of(),
+                false);
     }
 
     private static Heartbeat withState(Heartbeat.DirectoryState state) {
@@ -340,7 +343,8 @@ class MessageCodecTest {
                 null,
                 Heartbeat.Definitions.NONE,
                 Heartbeat.Watermark.NONE,
-                List.of());
+                List.of(),
+                false);
     }
 
     private static List<Message> ofHeartbeats() {
@@ -365,7 +369,8 @@ class MessageCodecTest {
                         null,
                         Heartbeat.Definitions.NONE,
                         Heartbeat.Watermark.NONE,
-                        List.of()),
+                        List.of(),
+                        false),
                 heartbeat(startedAt(1_700_000_000_000L), 1.0 / 32));
     }
 

@@ -56,7 +56,8 @@ class PeerLinkTest {
                 null,
                 Heartbeat.Definitions.NONE,
                 Heartbeat.Watermark.NONE,
-                List.of());
+                List.of(),
+                true);
     }
 
     @Test

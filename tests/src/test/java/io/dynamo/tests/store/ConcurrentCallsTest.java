@@ -188,15 +188,29 @@ class ConcurrentCallsTest {
         }
     }
 
-    @Test
-    void updatesInBatches_stillTakeTurns() {
-        try (TestCluster cluster = loaded(3)) {
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "request", "response", "slow sync"})
+    void updatesInBatches_stillTakeTurns(String fault) {
+        try (TestCluster cluster = loaded(5, "request.timeout", "3s")) {
+            long endNanos = cluster.time.nowNanos() + Duration.ofMillis(10).toNanos();
+            cluster.network.lose(sent -> cluster.time.nowNanos() < endNanos
+                    && switch (fault) {
+                        case "request" ->
+                            sent.is(CoordinateBatchRequest.class) && sent.from().equals("a");
+                        case "response" ->
+                            sent.is(CoordinateBatchResponse.class) && sent.to().equals("a");
+                        default -> false;
+                    });
+            if (fault.equals("slow sync")) {
+                List.of("a", "b", "c", "d", "e")
+                        .forEach(node -> cluster.engine(node).setSyncTime(cluster.time, Duration.ofMillis(400)));
+            }
+            Option durable = Option.durable(fault.equals("slow sync") ? 2 : 0);
             var updates = List.of("a", "b", "c").stream()
-                    .flatMap(node ->
-                            start(
-                                    KEYS,
-                                    key -> cluster.text(node).async().update(key, old -> old.map(text -> text + "+")))
-                                    .stream())
+                    .flatMap(node -> start(
+                            KEYS,
+                            key -> cluster.text(node).async().update(key, old -> old.map(text -> text + "+"), durable))
+                            .stream())
                     .toList();
 
             assertThat(finish(cluster, updates)).noneMatch(CompletableFuture::isCompletedExceptionally);
@@ -303,7 +317,7 @@ class ConcurrentCallsTest {
     @ValueSource(strings = {"b", "c"})
     void aPausedReplica_delaysNoCallByMoreThanAHedge(String paused) {
         try (TestCluster cluster = loaded(3)) {
-            cluster.standStill(paused);
+            cluster.network.hold(sent -> sent.touches(paused));
 
             assertThat(timeOf(
                             cluster,
@@ -316,7 +330,7 @@ class ConcurrentCallsTest {
     @Test
     void aPausedSequencer_delaysOnlyItsOwnKeys_andEachUpdateCountsOnce() {
         try (TestCluster cluster = loaded(3)) {
-            cluster.standStill("b");
+            cluster.network.hold(sent -> sent.touches("b"));
 
             var updates = start(KEYS, key -> cluster.text("a").async().update(key, old -> old.map(text -> text + "+")));
             cluster.time.run(Duration.ofMillis(100));
@@ -330,7 +344,7 @@ class ConcurrentCallsTest {
             }
             cluster.time.run(Duration.ofMillis(500));
             assertThat(updates).allMatch(update -> update.state() == Future.State.SUCCESS);
-            cluster.resume("b");
+            cluster.network.deliverHeld(1);
             cluster.time.run(TestCluster.SECOND);
             assertThat(KEYS)
                     .allSatisfy(key -> assertThat(
@@ -409,6 +423,55 @@ class ConcurrentCallsTest {
     }
 
     @Test
+    void aWriteBehindTheBatchOfItsKey_keepsItsTimeout() {
+        try (TestCluster cluster = loaded(3)) {
+            Store<String> store = cluster.text("a");
+            cluster.network.lose(BatchTest::isBatchWrite);
+            var _ = start(KEYS, key -> store.async().put(key, "first", Context.none()));
+
+            Duration took = timeOf(
+                    cluster, () -> store.put("k99", "second", Context.none(), Option.timeout(Duration.ofMillis(50))));
+
+            assertThat(took).isLessThan(Duration.ofMillis(50));
+        }
+    }
+
+    @Test
+    void keysWithANearQuorum_doNotWaitForDistantOnes() {
+        try (TestCluster cluster = loaded(6)) {
+            cluster.network.slow(
+                    sent -> sent.touches("e") || sent.touches("f"),
+                    Duration.ofMillis(40).toNanos());
+            cluster.time.run(Duration.ofMinutes(1));
+
+            var puts = start(KEYS, key -> cluster.text("a").async().put(key, "v"));
+            cluster.time.run(Duration.ofMillis(30));
+
+            for (int i = 0; i < KEYS.size(); i++) {
+                boolean isDistant =
+                        cluster.preferenceList(KEYS.get(i)).subList(0, 3).containsAll(List.of("e", "f"));
+                assertThat(puts.get(i).isDone()).as(KEYS.get(i)).isEqualTo(!isDistant);
+            }
+        }
+    }
+
+    @Test
+    void bulkCalls_leaveTheLimitOfOperationsToOtherCalls() {
+        try (TestCluster cluster = loaded(3, "limits.in-flight", "256")) {
+            Store<String> store = cluster.text("a");
+            var load = store.async()
+                    .putAll(keys(5_000).stream().map(key -> Map.entry("new-" + key, key)))
+                    .toCompletableFuture();
+
+            while (!load.isDone()) {
+                assertThat(store.get("k0").value()).contains("k0");
+            }
+
+            assertThat(load).isCompletedWithValue(5_000L);
+        }
+    }
+
+    @Test
     void whileAPrimaryIsDown_callsSucceed() {
         try (TestCluster cluster = loaded(5)) {
             cluster.kill("b");
@@ -426,14 +489,14 @@ class ConcurrentCallsTest {
         try (TestCluster cluster = loaded(3, "limits.in-flight", "2000")) {
             var gets = finish(cluster, start(keys(6_000), cluster.text("a").async()::get));
 
-            assertThat(gets.subList(0, 5_000)).noneMatch(CompletableFuture::isCompletedExceptionally);
-            assertThat(gets.subList(5_100, 6_000)).allMatch(get -> get.exceptionNow() instanceof OverloadedException);
+            assertThat(gets.subList(0, 5_500)).noneMatch(CompletableFuture::isCompletedExceptionally);
+            assertThat(gets.subList(5_600, 6_000)).allMatch(get -> get.exceptionNow() instanceof OverloadedException);
         }
     }
 
     @Test
     void getsThatHang_holdUpOthersOnlyBriefly() {
-        try (TestCluster cluster = loaded(3)) {
+        try (TestCluster cluster = loaded(3, "limits.in-flight", "1200")) {
             cluster.network.lose(ConcurrentCallsTest::isReadOfMissingKey);
             var hanging = start(
                     IntStream.range(0, 1_000).mapToObj(i -> "missing" + i).toList(),
