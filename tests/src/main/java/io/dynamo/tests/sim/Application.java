@@ -83,10 +83,12 @@ final class Application {
             waiting++;
             cluster.after(Duration.ofNanos(call.atNanos()), () -> {
                 waiting--;
-                SeededRandom random = cluster.scheduler().random("call/" + call.number());
+                SeededRandom random = call.crowd() == 0
+                        ? cluster.scheduler().random("call/" + call.number())
+                        : new SeededRandom(plan.seed(), "crowd/" + call.store() + "/" + call.crowd());
                 List<DynamoNode> open = WatchChecker.open(cluster);
                 if (!open.isEmpty()) {
-                    boolean isSloppy = ignoresValue(call) || (!needsPrimary(call) && call.number() % 4 == 0);
+                    boolean isSloppy = ignoresValue(call) || (!needsPrimary(call) && call.variant() % 4 == 0);
                     Consistency usual = isSloppy ? Consistency.SLOPPY : Consistency.ONE_PRIMARY;
                     new Invocation(
                                     call,
@@ -100,7 +102,7 @@ final class Application {
 
     private static boolean ignoresValue(Call call) {
         return call.method().storesValue()
-                && (call.store().equals(VALUES) || (call.store().equals(COUNTERS) && call.number() % 3 == 0));
+                && (call.store().equals(VALUES) || (call.store().equals(COUNTERS) && call.variant() % 3 == 0));
     }
 
     /** Returns whether a call needs a primary replica even with {@code pr = 0}. */
@@ -311,20 +313,13 @@ final class Application {
                     older.putAll(parts.stream().map(part -> Map.entry(part.name, Order.Older.of(part.number))), all);
                 case DELETE -> orders.delete(only.name, all);
                 case GET_ALL ->
-                    orders.getAll(keysToGet(), all)
+                    orders.getAll(call.keys(), all)
                             .thenAccept(found -> returnedAll(found.entrySet().stream(), Application::checked));
                 case SCAN ->
                     orders.scan("", parts.size(), all)
                             .thenAccept(found -> returnedAll(found.stream(), Application::checked));
                 default -> throw new IllegalArgumentException(call.describe());
             };
-        }
-
-        /** Two calls in three repeat their keys, so that they are large enough to be read in a batch. */
-        private List<String> keysToGet() {
-            return Collections.nCopies(call.number() % 3 == 0 ? 1 : 50, call.keys()).stream()
-                    .flatMap(List::stream)
-                    .toList();
         }
 
         private CompletionStage<?> onCounters(Part only, Option... all) {
@@ -352,7 +347,7 @@ final class Application {
                 case DELETE -> values.delete(only.name, all);
                 case PUT_ALL -> values.putAll(parts.stream().map(part -> Map.entry(part.name, "" + part.number)), all);
                 case GET_ALL ->
-                    values.getAll(keysToGet(), all).thenAccept(result -> {
+                    values.getAll(call.keys(), all).thenAccept(result -> {
                         failures = result.failures();
                         returnedAll(result.reads().entrySet().stream(), siblings);
                     });
@@ -414,6 +409,9 @@ final class Application {
 
         private void succeeded(Part part) {
             call.method().feature().ifPresent(checker::occurred);
+            if (call.crowd() > 0) {
+                checker.occurred(Feature.CROWDS);
+            }
             if (call.method() == Method.UPDATE) {
                 checker.occurred(call.store().equals(RECORDS) ? Feature.RECORDS : Feature.COUNTERS);
             }

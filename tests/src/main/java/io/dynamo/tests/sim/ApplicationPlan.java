@@ -16,6 +16,11 @@ import java.util.stream.Stream;
 final class ApplicationPlan {
 
     private static final int CALLS_PER_KEY_MAX = 10;
+    private static final int CROWDS = 4;
+
+    /** The first four calls of a crowd go alone. */
+    private static final int CROWD_KEYS = 12;
+
     private static final long GAP_NANOS_MIN = 50_000_000L;
 
     private final Set<Feature> features;
@@ -54,7 +59,8 @@ final class ApplicationPlan {
     }
 
     /** The first of the methods that is enabled creates each key. */
-    private void addStore(String store, int keys, Method... specific) {
+    private void addStore(String store, int usualKeys, Method... specific) {
+        int keys = features.contains(Feature.CROWDS) ? CROWD_KEYS : usualKeys;
         List<Method> methods = Stream.concat(Stream.of(specific), Stream.of(Method.GET, Method.DELETE))
                 .filter(method -> method.feature().map(features::contains).orElse(true))
                 .toList();
@@ -72,10 +78,30 @@ final class ApplicationPlan {
                         random.happens(i == 0 ? 0.1 : 0.4) ? 0 : Plan.logarithmic(random, GAP_NANOS_MIN, endNanos / 2);
             }
         }
+        if (features.contains(Feature.CROWDS)) {
+            addCrowds(store, methods);
+        }
         if (features.contains(Feature.BULK) && !store.equals(Application.COUNTERS)) {
             List<String> all =
                     IntStream.range(0, keys).mapToObj(key -> "key-" + key).toList();
             steps.add(new Call(steps.size(), Method.SCAN, store, all, 0, random.between(0, endNanos)));
+        }
+    }
+
+    /** Each crowd makes one call for each key, mostly the same one. Half of them meet another crowd. */
+    private void addCrowds(String store, List<Method> methods) {
+        List<Method> single = methods.stream()
+                .filter(method -> method != Method.PUT_ALL && method != Method.GET_ALL)
+                .toList();
+        long atNanos = 0;
+        for (int crowd = 1; crowd <= CROWDS; crowd++) {
+            atNanos = crowd > 1 && random.happens(0.5) ? atNanos : random.between(0, endNanos - 1);
+            Method usual = single.get(random.below(single.size()));
+            for (int key = 0; key < CROWD_KEYS; key++) {
+                Method method = random.happens(0.85) ? usual : single.get(random.below(single.size()));
+                long lifetimeMillis = lifetimeMillis(method, /* isFirst= */ false);
+                steps.add(new Call(steps.size(), method, store, List.of("key-" + key), lifetimeMillis, atNanos, crowd));
+            }
         }
     }
 

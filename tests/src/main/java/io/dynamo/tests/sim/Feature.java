@@ -39,7 +39,9 @@ public enum Feature {
     /** Network partitions. */
     PARTITIONS,
     /** More nodes than N. */
-    SPARE_NODES;
+    SPARE_NODES,
+    /** Many calls at the same moment through one node, which share batches. */
+    CROWDS;
 
     static Set<Feature> draw(long seed) {
         Set<Feature> features = EnumSet.noneOf(Feature.class);

@@ -81,13 +81,26 @@ sealed interface Step {
         }
     }
 
-    /** A call of the application. It waits for no other call. A lifetime of 0 leaves the expiry to the method. */
-    record Call(int number, Method method, String store, List<String> keys, long lifetimeMillis, long atNanos)
+    /**
+     * A call of the application. It waits for no other call. A lifetime of 0 leaves the expiry to the method.
+     *
+     * @param crowd the calls of a store with the same number go through the same node; 0 for none
+     */
+    record Call(
+            int number, Method method, String store, List<String> keys, long lifetimeMillis, long atNanos, int crowd)
             implements Step {
+        Call(int number, Method method, String store, List<String> keys, long lifetimeMillis, long atNanos) {
+            this(number, method, store, keys, lifetimeMillis, atNanos, /* crowd= */ 0);
+        }
 
         @Override
         public Step withKeys(UnaryOperator<String> rename) {
-            return new Call(number, method, store, keys.stream().map(rename).toList(), lifetimeMillis, atNanos);
+            return new Call(number, method, store, keys.stream().map(rename).toList(), lifetimeMillis, atNanos, crowd);
+        }
+
+        /** Returns a number that selects the options, which the calls of a crowd have in common. */
+        int variant() {
+            return crowd == 0 ? number : crowd;
         }
 
         String action() {

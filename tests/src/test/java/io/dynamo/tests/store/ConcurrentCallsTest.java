@@ -438,7 +438,11 @@ class ConcurrentCallsTest {
 
     @Test
     void keysWithANearQuorum_doNotWaitForDistantOnes() {
-        try (TestCluster cluster = loaded(6)) {
+        try (TestCluster cluster = TestCluster.unstarted(6)) {
+            cluster.setZones("a", "b", "c", "d", "e", "f");
+            List.of("a", "b", "c", "d", "e", "f").forEach(id -> cluster.start(id));
+            cluster.link();
+            KEYS.forEach(key -> cluster.text("a").put(key, key));
             cluster.network.slow(
                     sent -> sent.touches("e") || sent.touches("f"),
                     Duration.ofMillis(40).toNanos());
