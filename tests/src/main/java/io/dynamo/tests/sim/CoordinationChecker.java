@@ -6,6 +6,7 @@ import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse.Failure;
 import io.dynamo.spi.internal.ByteStore.Attempt;
+import io.dynamo.spi.internal.ByteStore.Fate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,8 @@ final class CoordinationChecker {
     // The coordinators of each write, in the order of the requests.
     private final Map<WriteId, List<Asked>> byWrite = new TreeMap<>();
     private final Map<String, List<Asked>> byNode = new TreeMap<>();
-    private final Map<String, Forward> forwards = new TreeMap<>();
+    // The writes of each forwarded request, to find those that a response belongs to.
+    private final Map<String, List<WriteId>> forwards = new TreeMap<>();
     // Requests that did not mention an earlier attempt; their frames may still arrive late.
     private final Set<String> unwarned = new TreeSet<>();
     // Nodes that have refused a request. They may still accept a copy of it that is under way, and read for that.
@@ -58,14 +60,13 @@ final class CoordinationChecker {
         }
     }
 
-    /** A forwarded request, to find the write that a response belongs to. */
-    private record Forward(WriteId id, String node) {}
-
-    /** Records that a node forwards a write to another. */
+    /** Records that a node forwards a write to another, alone or as the next one of a batch. */
     void forwarded(String from, String to, long requestId, CoordinatePutRequest request, String key) {
         // A request may be forwarded to several nodes, one after the other.
-        forwards.put(
-                from + "/" + requestId + "/" + to, new Forward(request.write().id(), to));
+        List<WriteId> ids = forwards.computeIfAbsent(from + "/" + requestId + "/" + to, _ -> new ArrayList<>(1));
+        if (!ids.contains(request.write().id())) {
+            ids.add(request.write().id());
+        }
         Asked asked = find(request.write().id(), to, key);
         if (request.write().attempt() == Attempt.RETRY_ELSEWHERE) {
             asked.isWarned = true;
@@ -76,16 +77,27 @@ final class CoordinationChecker {
 
     /** Records the response. A node that refused does not count as an earlier coordinator. */
     void answered(String from, String to, long requestId, CoordinatePutResponse response) {
-        Forward forward = forwards.get(to + "/" + requestId + "/" + from);
         boolean isRefusal = response.failure() != Failure.NONE && response.outcome() == Outcome.NOT_APPLIED;
-        if (forward != null && isRefusal) {
-            List<Asked> all = byWrite.getOrDefault(forward.id(), new ArrayList<>());
-            for (Asked asked : List.copyOf(all)) {
-                if (asked.node.equals(forward.node()) && !asked.hasExecuted) {
-                    all.remove(asked);
-                    asked.hasLooked = false;
-                    refused.put(forward.id() + "/" + asked.node, asked);
-                }
+        answered(from, to, requestId, List.of(isRefusal ? Fate.NOT_APPLIED : Fate.UNKNOWN));
+    }
+
+    /** Records the fate of each write of a request. */
+    void answered(String from, String to, long requestId, List<Fate> fates) {
+        List<WriteId> ids = forwards.getOrDefault(to + "/" + requestId + "/" + from, List.of());
+        for (int i = 0; i < ids.size(); i++) {
+            if (fates.get(i) == Fate.NOT_APPLIED) {
+                refused(from, ids.get(i));
+            }
+        }
+    }
+
+    private void refused(String node, WriteId id) {
+        List<Asked> all = byWrite.getOrDefault(id, new ArrayList<>());
+        for (Asked asked : List.copyOf(all)) {
+            if (asked.node.equals(node) && !asked.hasExecuted) {
+                all.remove(asked);
+                asked.hasLooked = false;
+                refused.put(id + "/" + node, asked);
             }
         }
     }

@@ -14,6 +14,8 @@ import io.dynamo.core.wire.Envelope;
 import io.dynamo.core.wire.MembershipProtocol.Heartbeat;
 import io.dynamo.core.wire.Message;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
+import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
@@ -68,6 +70,12 @@ final class DotLedger {
             coordinationChecker.forwarded(from, to, envelope.request(), put, nameOf(put.store(), put.key()));
         } else if (message instanceof CoordinatePutResponse answer) {
             coordinationChecker.answered(from, to, envelope.request(), answer);
+        } else if (message instanceof CoordinateBatchRequest batch) {
+            for (CoordinatePutRequest put : batch.puts()) {
+                coordinationChecker.forwarded(from, to, envelope.request(), put, nameOf(put.store(), put.key()));
+            }
+        } else if (message instanceof CoordinateBatchResponse answer) {
+            coordinationChecker.answered(from, to, envelope.request(), answer.fates());
         } else if (message instanceof GetReplicaRequest get) {
             coordinationChecker.looked(from, nameOf(get.store(), get.key()));
         } else if (message instanceof PutReplicaRequest put) {

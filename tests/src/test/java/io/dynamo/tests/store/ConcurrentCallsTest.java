@@ -14,6 +14,7 @@ import io.dynamo.api.ReadResult;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.api.WriteResult;
+import io.dynamo.core.peer.Peer;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
@@ -28,6 +29,7 @@ import io.dynamo.json.Sum;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.tests.scripted.TestCluster;
 import io.dynamo.tests.scripted.TestNetwork.Sent;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -452,8 +455,15 @@ class ConcurrentCallsTest {
             cluster.time.run(Duration.ofMillis(30));
 
             for (int i = 0; i < KEYS.size(); i++) {
-                boolean isDistant =
-                        cluster.preferenceList(KEYS.get(i)).subList(0, 3).containsAll(List.of("e", "f"));
+                int partition = cluster.core("a")
+                        .services()
+                        .storedKeyOf("notes", KEYS.get(i).getBytes(StandardCharsets.UTF_8))
+                        .partition();
+                boolean isDistant = Stream.of(cluster.core("a").routing().preferenceList(partition))
+                        .limit(3)
+                        .map(Peer::id)
+                        .toList()
+                        .containsAll(List.of("e", "f"));
                 assertThat(puts.get(i).isDone()).as(KEYS.get(i)).isEqualTo(!isDistant);
             }
         }
