@@ -14,6 +14,7 @@ import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.internal.runtime.SystemRuntime;
+import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,50 @@ class VirtualThreadsIT {
             Map<String, Integer> results = inThreads(BURST, i -> jobs.update("second" + i, Job::longer, timeout));
             assertThat(results.keySet()).contains(OK).isSubsetOf(OK, "OverloadedException NOT_APPLIED");
             assertThat(jobs.scan("second")).hasSize(results.get(OK));
+        }
+    }
+
+    @ParameterizedTest(name = "from a client: {0}")
+    @ValueSource(booleans = {false, true})
+    void burstOfGets_isAnswered(boolean isClient) throws Exception {
+        int burst = 2 * BURST;
+        texts(embedded).putAll(IntStream.range(0, burst).mapToObj(i -> Map.entry("k" + i, "v" + i)));
+        try (DynamoClient client = nodes.connect("60s")) {
+            Store<String> texts = texts(isClient ? client : embedded);
+            CountDownLatch started = new CountDownLatch(burst);
+
+            var results = inThreads(burst, i -> {
+                started.countDown();
+                awaitZero(started);
+                assertThat(texts.get("k" + i).value()).contains("v" + i);
+            });
+
+            assertThat(results).containsOnlyKeys(OK);
+        }
+    }
+
+    @ParameterizedTest(name = "from a client: {0}")
+    @ValueSource(booleans = {false, true})
+    void callsThatShareBatches_eachSeeTheirOwnWrites(boolean isClient) throws Exception {
+        try (DynamoClient client = nodes.connect("60s")) {
+            Dynamo dynamo = isClient ? client : embedded;
+            Store<String> texts = texts(dynamo);
+            Records<Job> jobs = jobs(dynamo);
+            Counters counters = Counters.open(dynamo, "counters");
+
+            var results = inThreads(300, i -> {
+                for (int round = 1; round <= 3; round++) {
+                    texts.put("k" + i, i + "/" + round);
+                    assertThat(texts.get("k" + i).value()).contains(i + "/" + round);
+                    texts.delete("k" + i);
+                    assertThat(texts.get("k" + i).value()).isEmpty();
+                    assertThat(jobs.update("k" + i, Job::longer).minutes()).isEqualTo(round);
+                    counters.increment("k" + i % 100, 1);
+                }
+            });
+
+            assertThat(results).containsOnlyKeys(OK);
+            assertThat(counters.scan("")).hasSize(100).allMatch(entry -> entry.getValue() == 9);
         }
     }
 
@@ -138,6 +184,10 @@ class VirtualThreadsIT {
         }
 
         assertThat(inThreads(300, i -> store.put("last" + i, "v"))).containsOnlyKeys(OK);
+    }
+
+    private static Store<String> texts(Dynamo dynamo) {
+        return dynamo.store("latest", Codec.utf8(), Reconciler.lastWriteWins());
     }
 
     private static Records<Job> jobs(Dynamo dynamo) {
