@@ -59,9 +59,7 @@ class CoalescedWriteThreadsTest {
                 () -> text.update("k", change, options).orElseThrow(), task -> threads.add(new Thread(task, name)));
         Thread thread = threads.get(threads.size() - 1);
         thread.start();
-        Awaitility.await()
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        Awaitility.await().pollInterval(Duration.ofMillis(1)).until(() -> thread.getState() == Thread.State.WAITING);
         return result;
     }
 

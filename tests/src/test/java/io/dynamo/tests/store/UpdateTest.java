@@ -428,7 +428,7 @@ class UpdateTest {
                 }
             });
             waiter.start();
-            Awaitility.await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+            Awaitility.await().until(() -> waiter.getState() == Thread.State.WAITING);
             waiter.interrupt();
             waiter.join();
             leave.countDown();
