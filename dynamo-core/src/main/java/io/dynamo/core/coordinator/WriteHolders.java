@@ -12,6 +12,27 @@ import java.util.List;
 final class WriteHolders {
     private WriteHolders() {}
 
+    /**
+     * Returns how many nodes that accept writes a read must ask, because a primary answers reads although it rejects
+     * writes. Returns 0 if any R primaries will do.
+     */
+    static int writableToRead(PreferenceList list, int r, int w) {
+        int up = 0;
+        int writable = 0;
+        for (int rank = 0; rank < list.primaryCount(); rank++) {
+            Peer peer = list.peers()[rank];
+            if (peer.isUp()) {
+                up++;
+                writable += peer.hasRejectedWrites() ? 0 : 1;
+            }
+        }
+        if (writable == up) {
+            return 0;
+        }
+        // If writes rely on fallbacks, any of the N nodes that they ask may have acknowledged them.
+        return writable < w ? list.primaryCount() : r;
+    }
+
     /** Returns the connected nodes to ask: primaries, and at most N fallbacks. Empty if any R primaries will do. */
     static List<Peer> of(PreferenceList list, int r, int w) {
         if (isSettled(list) || prefersSpeed(list, r, w)) {

@@ -5,13 +5,10 @@ import static io.dynamo.core.versioning.ContextTokens.scope;
 import io.dynamo.api.Context;
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Expiry;
-import io.dynamo.api.LimitExceededException;
-import io.dynamo.api.Outcome;
 import io.dynamo.api.ReplicaAnswer;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.Trace;
 import io.dynamo.api.WriteId;
-import io.dynamo.api.WriteIdException;
 import io.dynamo.api.WriteResult;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.admin.StoreQuorum;
@@ -34,7 +31,6 @@ import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.ContextTokens;
 import io.dynamo.core.versioning.HybridClock;
-import io.dynamo.core.versioning.Lifetime;
 import io.dynamo.core.versioning.Observed;
 import io.dynamo.core.versioning.Slice;
 import io.dynamo.core.versioning.StoredDocuments;
@@ -63,7 +59,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -95,6 +90,7 @@ final class NodeByteStore implements ByteStore {
     private final long openedGeneration;
     private final boolean isForClient;
     private final KeyObservers observers;
+    private final WriteCommands commands;
 
     /** {@code expected} is the conflict mode that the caller needs (siblings or LWW), or {@code UNDECIDED} for any. */
     NodeByteStore(NodeCore node, String store, StoreMode expected, ContextTokens tokens, boolean isForClient) {
@@ -115,6 +111,7 @@ final class NodeByteStore implements ByteStore {
         this.openedGeneration = services.stores().generation(store);
         this.defaultExpiry = new Expiry(
                 settings.store(store).expiresAfter().map(Duration::toMillis).orElse(0L), /* atMillis= */ 0);
+        this.commands = new WriteCommands(node, store, defaultExpiry, this::mode);
         checkMode();
     }
 
@@ -366,7 +363,7 @@ final class NodeByteStore implements ByteStore {
             observers.onWrite(store, key, write, options);
         }
         WritePlan plan = resolver.write(options, leftNanos, write.isRemoval());
-        checkWrite(key, write);
+        commands.check(key, write);
         long generation = services.stores().generation(store);
         WriteCommand command = command(generation, keyBytes, write, options);
         services.stores().ensureDefined(store, expectedMode);
@@ -392,54 +389,16 @@ final class NodeByteStore implements ByteStore {
         });
     }
 
+    private WriteCommand command(long generation, byte[] key, Write write, RequestOptions options) {
+        return commands.of(write, write.seen().isNone() ? null : verify(write, generation, key), options);
+    }
+
     /** The versions may be on the sequencer alone, so they do not count as converged. */
     private TurnRefusal refusal(long generation, byte[] key, TurnRefusedException refused) {
         return new TurnRefusal(refused.current()
                 .map(set -> new CoordinatedRead(
                         set, List.of(), /* isConverged= */ false, Trace.EMPTY, /* sessionExpired= */ false))
                 .map(read -> siblings(generation, key, read)));
-    }
-
-    private WriteCommand command(long generation, byte[] keyBytes, Write write, RequestOptions options) {
-        ContextTokens.Seen seen = write.seen().isNone() ? null : verify(write, generation, keyBytes);
-        // A delete may carry CRDT metadata for its tombstone. If that is too large, drop it rather than fail.
-        byte[] tombstoneMetadata = write.tombstoneMetadata();
-        boolean keepsTombstoneMetadata = tombstoneMetadata != null
-                && tombstoneMetadata.length <= settings.limits().valueBytesMax();
-        Observed observed = seen == null ? Observed.NOTHING : seen.observed();
-        boolean isKept = Expiry.KEEP.equals(write.expiry());
-        Expiry expiry =
-                isKept ? observed.keptExpiry(defaultExpiry) : Objects.requireNonNullElse(write.expiry(), defaultExpiry);
-        boolean isDelete = write.value() == null;
-        Observed.Target target = seen == null
-                ? Observed.Target.NOTHING
-                : write.isByKey() && !options.restored() ? Observed.Target.KEY : Observed.Target.SEEN;
-        boolean removesOnlySeen = isDelete && seen != null && !write.isByKey() && mode() != StoreMode.SIBLINGS;
-        return new WriteCommand(
-                write.id(),
-                seen == null ? CausalContext.EMPTY : seen.causal(),
-                /* blind= */ seen == null,
-                observed.timestamp(),
-                write.value(),
-                expiry,
-                write.attempt(),
-                options.restored(),
-                write.sinceMillis(),
-                keepsTombstoneMetadata ? tombstoneMetadata : null,
-                isDelete
-                        ? Lifetime.UNKNOWN
-                        : observed.nextLifetime(
-                                expiry, isKept, target, write.id().epochMillis(), skewMillis()),
-                removesOnlySeen ? precedenceBelow(observed) : 0);
-    }
-
-    /**
-     * Returns the precedence of a tombstone that hides the versions that the winner seen has hidden, and no others. A
-     * winner from a wrong clock may have been replaced by any timestamp (ADR 0036).
-     */
-    private long precedenceBelow(Observed observed) {
-        long trustedMillis = services.clock().millis() + skewMillis();
-        return HybridClock.millis(observed.precedence()) > trustedMillis ? 1 : Math.max(1, observed.precedence() - 1);
     }
 
     @Override
@@ -499,28 +458,28 @@ final class NodeByteStore implements ByteStore {
         boolean awaitsRemovals =
                 resolver.write(options, leftNanos, /* isRemoval= */ true).awaitsAll();
         long generation = services.stores().generation(store);
-        List<Map.Entry<StoredKey, WriteCommand>> commands = new ArrayList<>(puts.size());
+        List<Map.Entry<StoredKey, WriteCommand>> batch = new ArrayList<>(puts.size());
         BitSet isSent = new BitSet();
         var place = StoredKey.factory(store, services.partitions());
         for (int i = 0; i < puts.size(); i++) {
             Put put = puts.get(i);
             byte[] key = encodeKey(put.key(), put.write());
-            checkWrite(put.key(), put.write());
+            commands.check(put.key(), put.write());
             if (!(awaitsRemovals && put.write().isRemoval()) && !isTokenDelete(put.write(), generation, key)) {
                 isSent.set(i);
-                commands.add(Map.entry(place.apply(key), command(generation, key, put.write(), options)));
+                batch.add(Map.entry(place.apply(key), command(generation, key, put.write(), options)));
             }
         }
         services.stores().ensureDefined(store, expectedMode);
         return node.forwardedBatches()
-                .write(store, generation, commands, plan, options.isBulk())
+                .write(store, generation, batch, plan, options.isBulk())
                 .thenApply(written -> {
                     List<Written<WriteResult>> results =
                             new ArrayList<>(Collections.nCopies(puts.size(), Written.of(Fate.NOT_APPLIED)));
                     for (int i = isSent.nextSetBit(0), sent = 0; i >= 0; i = isSent.nextSetBit(i + 1), sent++) {
                         CoordinatedWrite done =
                                 options.isBulk() ? null : written.get(sent).result();
-                        var command = commands.get(sent);
+                        var command = batch.get(sent);
                         results.set(
                                 i,
                                 new Written<>(
@@ -543,31 +502,6 @@ final class NodeByteStore implements ByteStore {
                 && write.tombstoneMetadata() == null
                 && !write.seen().isNone()
                 && verify(write, generation, key).hasDocument();
-    }
-
-    /** Refuses a value that is too large, and a caller's {@link WriteId} whose time is out of range. */
-    private void checkWrite(String key, Write write) {
-        int valueMax = settings.limits().valueBytesMax();
-        if (write.value() != null && write.value().length > valueMax) {
-            String obstacle = Document.isEncoded(write.value()) ? node.routing().completeReadObstacle() : "";
-            throw new LimitExceededException("the value of " + store + "/" + key + " has " + write.value().length
-                    + " bytes; limits.value is " + valueMax + " bytes"
-                    + (obstacle.isEmpty() ? "" : "; a document cannot compact its metadata while " + obstacle));
-        }
-        if (write.attempt() == Attempt.ANONYMOUS) {
-            return;
-        }
-        long age = services.clock().millis() - write.id().epochMillis();
-        long retentionMillis = settings.requests().idTtl().toMillis();
-        long skewMillis = skewMillis();
-        // An old retry is not refused here: the coordinator may still know its first attempt, and return that result.
-        if (-age > skewMillis || (age > retentionMillis && !write.attempt().isRetry())) {
-            throw new WriteIdException(
-                    "write id " + write.id() + " is " + age + " ms old; allowed: up to write-id.retention = "
-                            + retentionMillis + " ms, and ahead by up to clock.skew-max = " + skewMillis + " ms",
-                    Outcome.NOT_APPLIED,
-                    write.id());
-        }
     }
 
     /** The result's context is the caller's plus the new version's id (dot), so it covers no unseen sibling. */

@@ -91,7 +91,7 @@ final class VersionBugs {
                     .inProfile("swarm")
                     .failsTest("ExpiredValueStaysGoneTest", "plainValue"),
             PlantedBug.named("a last-write-wins delete removes what it has not seen")
-                    .in("NodeByteStore", "removesOnlySeen ? precedenceBelow(observed) : 0", "0")
+                    .in("WriteCommands", "removesOnlySeen ? precedenceBelow(observed) : 0", "0")
                     .breaks("I12")
                     .inProfile("swarm")
                     .failsTest("LastWriteWinsTest", "lww_deleteWithAContext_removesOnlyWhatItsReadHasSeen"),
