@@ -26,12 +26,12 @@ final class BatchBugs {
                             "BatchRead",
                             "addKey(key, list, own,",
                             "addKey(key, list, withValues ? own.lastWriteOnly() : own,"),
-            
             named("a batch is acknowledged by one primary", "batch_withoutAQuorum_leavesTheOutcomeUnknown")
                     .in("BatchWrite", "Math.max(plan.w(), plan.durable())", "1"),
-            named("a batch without a quorum counts as not applied", "unconfirmedEntry_whoseRetryIsDenied_isNotResent_andReportsTheCause")
-                    .in(
-                            "WriteBatcher", "mayBeApplied = written.fate() != Fate.NOT_APPLIED;", "mayBeApplied = false;"),
+            named(
+                            "a batch without a quorum counts as not applied",
+                            "unconfirmedEntry_whoseRetryIsDenied_isNotResent_andReportsTheCause")
+                    .in("WriteBatcher", "mayBeApplied = written.fate() != Fate.NOT_APPLIED;", "mayBeApplied = false;"),
             named("a batch counts a rejection as an acknowledgement", "batch_doesNotCountAPrimaryWhoseStorageFails")
                     .in("ReplicaRequestHandler", "answer(index, failure == null)", "answer(index, true)"),
             named(
@@ -44,9 +44,13 @@ final class BatchBugs {
                     .in("BatchWrite", "!missing.isEmpty()", "false"),
             named("a batch skips the checks of a write", "batch_withAChangeFromBelowTheLowWatermark_isNotApplied")
                     .in("BatchWrite", "coordinator.checkMint(store, key, command);", ""),
-            ofSingleCalls("a write overtakes a batched one of its key", "blindPutsOfAKey_keepTheirOrder_evenIfOnlyTheFirstIsBatched")
+            ofSingleCalls(
+                            "a write overtakes a batched one of its key",
+                            "blindPutsOfAKey_keepTheirOrder_evenIfOnlyTheFirstIsBatched")
                     .in("WriteBatcher", "earlier != null", "earlier != null && isBulk"),
-            ofSingleCalls("a batch takes the first answer for a key that its node lacks", "aReadInABatch_seesAWriteThatItsCoordinatorOrItsFirstReplicaHasMissed")
+            ofSingleCalls(
+                            "a batch takes the first answer for a key that its node lacks",
+                            "aReadInABatch_seesAWriteThatItsCoordinatorOrItsFirstReplicaHasMissed")
                     .in("BatchKey", "set.context().equals(other.context())", "true"),
             ofSingleCalls("a batch of updates takes no turns", "updatesInBatches_stillTakeTurns")
                     .in("BatchWrite", "this.takesTurns = plan.takesTurn();", "this.takesTurns = false;"),

@@ -440,7 +440,10 @@ class BatchTest {
         var stored =
                 writer.forView(handle).put("k0", "v", RequestOptions.inBulk()).start();
 
-        assertThatThrownBy(() -> await(stored)).hasRootCauseInstanceOf(SecurityException.class).cause().hasFieldOrPropertyWithValue("outcome", Outcome.UNKNOWN);
+        assertThatThrownBy(() -> await(stored))
+                .hasRootCauseInstanceOf(SecurityException.class)
+                .cause()
+                .hasFieldOrPropertyWithValue("outcome", Outcome.UNKNOWN);
         assertThat(denials).hasSize(1);
     }
 
