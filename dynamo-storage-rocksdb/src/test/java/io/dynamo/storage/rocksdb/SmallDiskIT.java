@@ -69,15 +69,20 @@ class SmallDiskIT {
             for (int i = 0; i < 2_000; i++) {
                 put(engine, 0, 4_000);
             }
+            // A compaction that still ran would free the room that the next line counts as used.
+            assertThat(erase(engine)).isNull();
             Files.write(disk.resolve("other"), new byte[(int) disk.toFile().getUsableSpace() - (2 << 20)]);
 
-            CompletableFuture<@Nullable StorageException> failure = new CompletableFuture<>();
-            engine.eraseDeleted(failure::complete);
-
-            assertThat(failure.join()).hasMessageContainingAll(disk.toString(), "the disk is", "full");
+            assertThat(erase(engine)).hasMessageContainingAll(disk.toString(), "the disk is", "full");
         } finally {
             var _ = Engines.run("umount", disk.toString());
         }
+    }
+
+    private static @Nullable StorageException erase(RocksDbStorageEngine engine) {
+        CompletableFuture<@Nullable StorageException> failure = new CompletableFuture<>();
+        engine.eraseDeleted(failure::complete);
+        return failure.join();
     }
 
     private void put(RocksDbStorageEngine engine, int store, int valueBytes) {
