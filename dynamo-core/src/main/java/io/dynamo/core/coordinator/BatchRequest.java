@@ -159,9 +159,17 @@ final class BatchRequest extends CoordinatedRequest {
             } else if (isReadyNow) {
                 isDecided = true;
                 parts.forEach(part -> part.report(/* isLast= */ false));
+            } else if (!isDecided && terms.isShortcut() && hasAnyQuorum()) {
+                // The calls that have their result must not wait long for keys that may get none.
+                long graceNanos = coordinator.backlogNanos() + Math.max(RequestTiming.QUICK_NANOS, elapsedNanos());
+                deadlineNanos = Math.min(deadlineNanos, requests.nanoTime() + graceNanos);
             }
         }
         scheduleWake();
+    }
+
+    private boolean hasAnyQuorum() {
+        return parts.stream().anyMatch(part -> part.keys.stream().anyMatch(key -> key.hasQuorum));
     }
 
     private void countOwnAnswers() {

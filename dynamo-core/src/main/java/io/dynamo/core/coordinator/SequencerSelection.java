@@ -4,6 +4,8 @@ import io.dynamo.core.datadir.StorageState;
 import io.dynamo.core.peer.Peer;
 import io.dynamo.core.peer.RoutingTable;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.wire.Sequencing;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,20 @@ public final class SequencerSelection {
                 - peer.unresponsiveNanos(nowNanos);
     }
 
+    /** Returns how an update goes on that takes no turn. Its retry does not wait again for a silent or slow primary. */
+    static Sequencing withoutTurn(PreferenceList list, long nowNanos) {
+        return Arrays.stream(list.peers(), 0, list.primaryCount())
+                .filter(peer -> peer.isUp() && !isPrompt(peer, nowNanos))
+                .findFirst()
+                .map(peer -> Sequencing.after(peer.id()))
+                .orElse(Sequencing.NONE);
+    }
+
+    private static boolean isPrompt(Peer peer, long nowNanos) {
+        return silenceLeftNanos(peer, nowNanos) > 0
+                && (peer.isSelf() || !peer.promptness().isSlow(nowNanos));
+    }
+
     private static @Nullable Peer first(Coordinator coordinator, PreferenceList list) {
         return first(list, coordinator::storageOf, coordinator.runtime().nanoTime());
     }
@@ -76,10 +92,7 @@ public final class SequencerSelection {
         Peer distant = null;
         for (int rank = 0; rank < list.primaryCount(); rank++) {
             Peer peer = list.peers()[rank];
-            if (peer.isUp()
-                    && silenceLeftNanos(peer, nowNanos) > 0
-                    && (peer.isSelf() || !peer.promptness().isSlow(nowNanos))
-                    && !storage.apply(peer).rejectsNewData()) {
+            if (peer.isUp() && isPrompt(peer, nowNanos) && !storage.apply(peer).rejectsNewData()) {
                 if (peer.distanceNanos() < distanceNanos) {
                     return peer;
                 }

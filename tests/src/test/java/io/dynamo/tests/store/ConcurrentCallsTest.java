@@ -330,6 +330,35 @@ class ConcurrentCallsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keysWithoutAQuorum_delayTheOthersOnlyBriefly(boolean isWrite) {
+        try (TestCluster cluster = loaded(6)) {
+            cluster.network.hold(sent -> sent.touches("b") || sent.touches("c"));
+            var text = cluster.text("a").async();
+            // A write is forwarded unless this node is a primary.
+            List<String> keys = KEYS.stream()
+                    .filter(key -> !isWrite || primaries(cluster, key).contains("a"))
+                    .toList();
+
+            var calls = start(
+                    keys, key -> (isWrite ? text.put(key, "v", Context.none()) : text.get(key)).thenApply(_ -> key));
+            cluster.time.run(Duration.ofMillis(70));
+
+            assertThat(calls).anyMatch(call -> !call.isDone());
+            for (int i = 0; i < keys.size(); i++) {
+                boolean hasQuorum = !primaries(cluster, keys.get(i)).containsAll(List.of("b", "c"));
+                assertThat(calls.get(i).state() == Future.State.SUCCESS)
+                        .as(keys.get(i))
+                        .isEqualTo(hasQuorum);
+            }
+        }
+    }
+
+    private static List<String> primaries(TestCluster cluster, String key) {
+        return cluster.preferenceList(key).subList(0, 3);
+    }
+
     @Test
     void aPausedSequencer_delaysOnlyItsOwnKeys_andEachUpdateCountsOnce() {
         try (TestCluster cluster = loaded(3)) {
@@ -345,7 +374,8 @@ class ConcurrentCallsTest {
                                         .equals("b"))
                         .isTrue();
             }
-            cluster.time.run(Duration.ofMillis(500));
+            // They have waited for the sequencer once, and their retries must not wait for it again.
+            cluster.time.run(Duration.ofMillis(150));
             assertThat(updates).allMatch(update -> update.state() == Future.State.SUCCESS);
             cluster.network.deliverHeld(1);
             cluster.time.run(TestCluster.SECOND);
