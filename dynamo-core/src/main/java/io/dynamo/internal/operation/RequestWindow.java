@@ -102,6 +102,12 @@ public final class RequestWindow {
     private long periodStartNanos;
     private long previousPeriodStartNanos;
 
+    /** All requests in flight, including the gets that have lost their permits. */
+    private int inFlight;
+
+    /** Whether a node has refused one of a client's gets since the window was last idle. */
+    private boolean isRefused;
+
     private long runningBytes;
     /** The shortest time that a get has taken; 0 before the first. */
     private long fastestNanos;
@@ -192,6 +198,22 @@ public final class RequestWindow {
         return Failures.cancelling(permit, answer.copy());
     }
 
+    /**
+     * Sends a get that a node has refused once more, if the client had more gets in flight than a node queues. It has
+     * then taken slow nodes for distant or unavailable ones, and now sends no more than that until the burst is over.
+     */
+    <T> CompletableFuture<T> resend(
+            OverloadedException refusal, long leftNanos, LongFunction<CompletableFuture<T>> request) {
+        boolean wasExcess;
+        synchronized (this) {
+            isRefused |= limit.isForClient && inFlight >= REQUESTS_MAX;
+            wasExcess = isRefused;
+        }
+        return wasExcess
+                ? send(/* isFirst= */ false, leftNanos, /* bytes= */ 0, /* reader= */ null, request, () -> refusal)
+                : CompletableFuture.failedFuture(refusal);
+    }
+
     private <T> CompletableFuture<T> withPermit(Supplier<CompletableFuture<T>> request, int bytes, long sentNanos) {
         CompletableFuture<T> sent;
         try {
@@ -276,6 +298,7 @@ public final class RequestWindow {
             } else if (sentNanos - previousPeriodStartNanos >= 0) {
                 runningLonger = Math.max(0, runningLonger - 1);
             }
+            inFlight--;
             runningBytes -= bytes;
             if (!isForReads) {
                 permits = Math.min(permitsMax, permits + (hasSucceeded ? NEW_PERMITS_PER_SUCCESS : 0));
@@ -286,10 +309,16 @@ public final class RequestWindow {
             }
             batchPermits = Math.max(0, batchPermits - (hasSucceeded ? 0 : NEW_PERMITS_PER_SUCCESS));
             if (first.isEmpty() && later.isEmpty()) {
+                isRefused &= inFlight > 0;
                 return;
             }
         }
         grantWaiting();
+    }
+
+    /** Gets that have lost their permits still count here, so that they leave room in the limit of operations. */
+    private int readsInFlightMax() {
+        return isRefused ? Math.min(permitsMax, REQUESTS_MAX) : Math.max(permitsMax, limit.operationsMax() / 8 * 7);
     }
 
     private int readPermits() {
@@ -341,12 +370,14 @@ public final class RequestWindow {
 
     private boolean hasPermit(boolean isFirst) {
         return running + runningLonger < permits + batchPermits
+                && (!isForReads || inFlight < readsInFlightMax())
                 && runningBytes < RUNNING_BYTES_MAX
                 && (!isFirst || readers.size() < WRITES_MIN + batchPermits);
     }
 
     private void take(int bytes, @Nullable Object reader) {
         running++;
+        inFlight++;
         runningBytes += bytes;
         if (reader != null) {
             readers.add(reader);
@@ -356,6 +387,7 @@ public final class RequestWindow {
     /** Frees the permit of a request that has timed out or been cancelled just as it was granted. */
     private synchronized void giveBack(Waiting request) {
         running = Math.max(0, running - 1);
+        inFlight--;
         runningBytes -= request.bytes;
         readers.remove(request.reader);
     }
