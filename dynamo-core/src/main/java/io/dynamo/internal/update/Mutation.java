@@ -12,6 +12,7 @@ import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -98,9 +99,7 @@ final class Mutation<V> {
             return new Result<>(value, encoded, before, /* isNoOp= */ true);
         }
 
-        byte[] tombstoneMetadata = value.isEmpty() && current.history().isPresent()
-                ? Document.CODEC.encode(stamp(current.history().get().clear(), id))
-                : isRootless ? bytes : null;
+        byte[] tombstoneMetadata = value.isEmpty() ? tombstoneMetadata(current, id) : isRootless ? bytes : null;
         Write write = new Write(
                 encoded,
                 before.read().context(),
@@ -112,6 +111,18 @@ final class Mutation<V> {
                 /* isByKey= */ encoded != null || writer.isLastWriteWins(),
                 isRemoval);
         return new Result<>(value, encoded, new Changes(before.read(), write, dot), /* isNoOp= */ false);
+    }
+
+    /**
+     * Returns what the tombstone keeps of a document. If that has expired, the function has removed nothing, and the
+     * remains are passed on as they are. Without them, the node would clear the document, and so delete its renewal.
+     */
+    private byte @Nullable [] tombstoneMetadata(DecodedRead<V> current, WriteId id) {
+        return current.history()
+                .map(history -> Document.CODEC.encode(stamp(history.clear(), id)))
+                .or(() -> current.siblings().tombstoneMetadata().stream()
+                        .max(Comparator.comparingInt(remains -> remains.length)))
+                .orElse(null);
     }
 
     /**

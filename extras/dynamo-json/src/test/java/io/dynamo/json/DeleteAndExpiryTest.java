@@ -110,6 +110,15 @@ class DeleteAndExpiryTest {
     }
 
     @Test
+    void updateIfPresent_thatFindsARecordExpired_doesNotDeleteItsRenewal() {
+        renewOnOneSide();
+        assertThat(sessions(small).updateIfPresent("k", _ -> ANONYMOUS)).isEmpty();
+        heal();
+
+        assertThat(sessions(large).get("k")).contains(ALICE);
+    }
+
+    @Test
     void expiryOfAnEdit_isNoDelete() {
         sessions(large).put("k", ANONYMOUS);
         sessions(large).delete("k");
