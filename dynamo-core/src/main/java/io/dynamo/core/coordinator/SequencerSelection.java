@@ -25,6 +25,9 @@ public final class SequencerSelection {
     /** The nodes of a zone measure distances that differ by less than the rest up to the border. */
     private static final long CLEARLY_NEAR_NANOS = ReadRequest.SAME_REGION_NANOS * 4 / 5;
 
+    /** A primary that one node of a zone finds this near is clearly near for all of them. */
+    private static final long NEAR_FOR_ALL_NANOS = 2 * CLEARLY_NEAR_NANOS - ReadRequest.SAME_REGION_NANOS;
+
     private SequencerSelection() {}
 
     /** Returns the sequencer; that of another region if this one has no healthy primary, and null if none has. */
@@ -73,7 +76,7 @@ public final class SequencerSelection {
     static boolean isAtBorder(Coordinator coordinator, StoredKey key) {
         PreferenceList list = PreferenceList.of(coordinator.routing(), key.store(), key.partition());
         Peer near = firstWithin(
-                CLEARLY_NEAR_NANOS,
+                NEAR_FOR_ALL_NANOS,
                 list,
                 coordinator::storageOf,
                 coordinator.runtime().nanoTime());

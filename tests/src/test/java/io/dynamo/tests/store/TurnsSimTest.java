@@ -318,10 +318,12 @@ class TurnsSimTest {
         }
     }
 
-    @Test
-    void updates_takeTurns_acrossZonesAtTheBorderOfARegion() {
+    /** At 7 ms, the nodes disagree on whether the other zone is clearly near, and at 8 ms on whether it is in their region. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void updates_takeTurns_acrossZonesAtTheBorderOfARegion(int distanceMillis) {
         cluster = VirtualCluster.start(1, Map.of("east", 3, "west", 2), MEMORY);
-        cluster.distance("east", "west", Duration.ofMillis(8));
+        cluster.distance("east", "west", Duration.ofMillis(distanceMillis));
         cluster.run(Duration.ofSeconds(20));
 
         for (String key : List.of("k0", "k1", "k2", "k3")) {
