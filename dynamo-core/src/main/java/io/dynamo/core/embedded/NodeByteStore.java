@@ -220,7 +220,10 @@ final class NodeByteStore implements ByteStore {
         VersionSet visible = visible(read.set());
         List<Sibling> values = new ArrayList<>(1);
         long nowMillis = services.clock().earliestMillis();
-        VersionSet unexpired = node.leftovers().erase(store, generation, key, visible.asOf(nowMillis));
+        VersionSet withLeftovers = visible.asOf(nowMillis);
+        VersionSet erased = node.leftovers().erase(store, generation, key, withLeftovers);
+        // A value may have outlived its expiry only because of an edit that has lost to a delete.
+        VersionSet unexpired = erased == withLeftovers ? erased : erased.asOf(nowMillis);
         // A key that is created again must not keep the expiry of an edit that has lost to a delete.
         Observed observed = Observed.of(
                 unexpired.hasValue() ? visible : unexpired, read.set().highestTimestamp(), nowMillis);

@@ -50,6 +50,20 @@ class DeleteAndExpiryTest {
     }
 
     @Test
+    void editThatHasLostToADelete_extendsNoSuccessor_evenBeforeItIsErased() {
+        sessions(large).put("k", ALICE, HOUR, Option.w(3));
+        partition();
+        sessions(large).delete("k");
+        sessions(large).put("k", ANONYMOUS, Option.expiresAfter(Duration.ofSeconds(1)));
+        renew(small);
+        cluster.run(Duration.ofSeconds(1));
+        cluster.heal();
+
+        assertThat(sessions(small).get("k", Option.r(3), Option.pr(3), Option.timeout(LIFETIME)))
+                .isEmpty();
+    }
+
+    @Test
     void deletedRecord_staysGone_ifItIsRenewedAfterItsSuccessorHasExpired() {
         sessions(large).put("k", ALICE, HOUR, Option.w(3));
         partition();
