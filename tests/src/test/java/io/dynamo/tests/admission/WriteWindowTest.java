@@ -178,6 +178,22 @@ class WriteWindowTest {
     }
 
     @Test
+    void burstBeyondItsTimeout_isPartlyRefused_andLeavesNoOutcomeUnknown() {
+        try (TestCluster cluster = TestCluster.of(3, "request.timeout", "3s")) {
+            cluster.network.slow(message -> true, Duration.ofMillis(100).toNanos());
+            var all = puts(cluster, true, 0, 4_000);
+
+            cluster.time.run(Duration.ofSeconds(4));
+
+            var failed = all.stream()
+                    .filter(CompletableFuture::isCompletedExceptionally)
+                    .toList();
+            assertThat(all).allMatch(CompletableFuture::isDone);
+            assertThat(failed).isNotEmpty().hasSizeLessThan(all.size()).allSatisfy(WriteWindowTest::assertRefused);
+        }
+    }
+
+    @Test
     void stalledWrites_stopTheReadsOfFurtherOnes() {
         try (TestCluster cluster = TestCluster.of(3)) {
             loseAcknowledgements(cluster);

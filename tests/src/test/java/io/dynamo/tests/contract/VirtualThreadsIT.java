@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("deep")
 class VirtualThreadsIT {
     private static final int BURST = 10_000;
+    private static final int WRITES_IN_FLIGHT_MAX = 1_000;
     private static final String OK = "ok";
 
     private final GrpcCluster nodes =
@@ -66,8 +67,16 @@ class VirtualThreadsIT {
 
             Option timeout = Option.timeout(Duration.ofSeconds(3));
             Map<String, Integer> results = inThreads(BURST, i -> jobs.update("second" + i, Job::longer, timeout));
-            assertThat(results.keySet()).contains(OK).isSubsetOf(OK, "OverloadedException NOT_APPLIED");
-            assertThat(jobs.scan("second")).hasSize(results.get(OK));
+            // A pause of this JVM can outlast the time that a sent write has left. WriteWindowTest has no such pauses.
+            int unknown = results.entrySet().stream()
+                    .filter(result -> result.getKey().endsWith(" UNKNOWN"))
+                    .mapToInt(Map.Entry::getValue)
+                    .sum();
+            int stored = results.getOrDefault(OK, 0);
+            int refused = results.getOrDefault("OverloadedException NOT_APPLIED", 0);
+            assertThat(stored + refused + unknown).as("%s", results).isEqualTo(BURST);
+            assertThat(unknown).as("%s", results).isLessThanOrEqualTo(WRITES_IN_FLIGHT_MAX);
+            assertThat(jobs.scan("second")).hasSizeBetween(stored, stored + unknown);
         }
     }
 
