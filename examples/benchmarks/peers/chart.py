@@ -34,7 +34,7 @@ def axis(scale, left, title, bottom):
 
 
 def dots(scale, left, y, runs):
-    """Draws a dot for each run, and a band over their range. The label stays clear of the line at 1, and of the edge."""
+    """Draws a dot for each sample, and a band over their range. The label stays clear of the line at 1, and of the edge."""
     low, high = position(scale, left, min(runs)), position(scale, left, max(runs))
     start = max(high, position(scale, left, 1)) + 10
     is_left = start > left + PANEL_WIDTH - 70
@@ -57,7 +57,7 @@ def draw():
                 rows += dots(scale, left, y, runs)
         y += ROW + 8
     axes = [part for left, title in zip(PANELS, ratios.WORKLOADS) for part in axis(scale, left, title, y - ROW + 8)]
-    title = text(16, 26, "Dynamo's operations per second ÷ those of the other store. Above 1, Dynamo is faster. Each dot is one run.")
+    title = text(16, 26, "Dynamo's operations per second ÷ those of the other store. Above 1, Dynamo is faster. Each dot is one sample.")
     return "\n".join([f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{y + 12}" viewBox="0 0 {WIDTH} {y + 12}"'
                       ' font-family="sans-serif" font-size="14" fill="#1a212b">', '<rect width="100%" height="100%" fill="#fff"/>',
                       title, *axes, *rows, "</svg>\n"])

@@ -16,7 +16,7 @@ def read():
 
 
 def published(pair):
-    """Returns, for each workload, the ratios of all published runs."""
+    """Returns, for each workload, the ratios of all published samples."""
     rows = [row for row in read() if row["pair"] == pair.name]
     return [[float(row[workload]) for row in rows] for workload in WORKLOADS]
 
@@ -37,6 +37,11 @@ def measured(results, pair):
     return [mean(sample["per_second"] for sample in ours) / mean(sample["per_second"] for sample in theirs) for ours, theirs in samples(results, pair)]
 
 
+def by_sample(results, pair):
+    """Returns the ratios of both workloads for each round, in which each store has one sample."""
+    return zip(*([one["per_second"] / other["per_second"] for one, other in zip(ours, theirs)] for ours, theirs in samples(results, pair)))
+
+
 def span(ratios):
     """Formats the range of some ratios."""
     ends = (f"{ratio:.2g}" if ratio < 1 else f"{ratio:.1f}" for ratio in (min(ratios), max(ratios)))
@@ -45,10 +50,11 @@ def span(ratios):
 
 def publish(results):
     """Adds each pair that was measured completely to the published runs, unless it is there already."""
-    rows = {(row["run"], row["pair"]): [row[workload] for workload in WORKLOADS] for row in read()}
+    rows = {(row["run"], row["pair"], row["sample"]): [row[workload] for workload in WORKLOADS] for row in read()}
     for pair in plan.PAIRS:
         if start := run_of(results, pair):
             run = time.strftime("%Y-%m-%d %H:%M", time.gmtime(start))
-            rows.setdefault((run, pair.name), [f"{ratio:.4f}" for ratio in measured(results, pair)])
+            for number, both in enumerate(by_sample(results, pair), start=1):
+                rows.setdefault((run, pair.name, str(number)), [f"{ratio:.4f}" for ratio in both])
     with FILE.open("w", encoding="utf-8", newline="") as file:
-        csv.writer(file, lineterminator="\n").writerows([("run", "pair", *WORKLOADS), *((*key, *ratios) for key, ratios in rows.items())])
+        csv.writer(file, lineterminator="\n").writerows([("run", "pair", "sample", *WORKLOADS), *((*key, *ratios) for key, ratios in rows.items())])
