@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members restart with each other's IP addresses, and DNS follows only after everybody has reconnected. */
-@Tag("deep")
+@Tag("nightly")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 class SwappedAddressesIT {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that large values are reclaimed in a process whose C locale has a decimal comma, as de_DE does. */
-@Tag("deep")
+@Tag("nightly")
 @EnabledOnOs(OS.LINUX)
 class DecimalCommaIT {
     private static final int VALUE_BYTES = 250_000;

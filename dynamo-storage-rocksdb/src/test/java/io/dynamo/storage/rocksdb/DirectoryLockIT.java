@@ -38,7 +38,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only one engine at a time can open a directory, and the lock does not stop any other start. */
-@Tag("deep")
+@Tag("nightly")
 @Timeout(180)
 class DirectoryLockIT {
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the options and the output of {@code backup} and {@code restore}. */
-@Tag("deep")
+@Tag("nightly")
 class BackupCommandsIT {
 
     @Test

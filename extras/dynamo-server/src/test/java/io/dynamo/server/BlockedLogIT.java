@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a server whose standard output and standard error go to a full pipe. */
-@Tag("deep")
+@Tag("nightly")
 @EnabledOnOs(OS.LINUX)
 class BlockedLogIT {
 

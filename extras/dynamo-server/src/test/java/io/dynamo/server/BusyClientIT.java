@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client starts calls at a steady rate, without waiting for earlier ones. Those that have a quorum succeed. */
-@Tag("deep")
+@Tag("nightly")
 class BusyClientIT {
     private static final String NAME = "busy";
     // With an explicit timeout, a node may use all the time of the call.

@@ -3,7 +3,6 @@ package io.dynamo.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.testsupport.ContinuousIntegration;
-import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.testcontainers.containers.Container.ExecResult;
  * a new node that gets the backup.
  */
 @Timeout(600)
-@Tag("deep")
 @Tag("nightly")
 class ContainersIT {
 
@@ -72,7 +70,7 @@ class ContainersIT {
             adds.awaitNothingIsLost("two are cut off, and both sides write");
 
             cluster.makeNewerImage();
-            for (String id : List.copyOf(cluster.running()).subList(0, Tier.size(1, 5))) {
+            for (String id : List.copyOf(cluster.running()).subList(0, 5)) {
                 cluster.stop(id);
                 cluster.start(id);
             }

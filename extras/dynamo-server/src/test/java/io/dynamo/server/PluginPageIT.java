@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of docs/plugins.md that build a plug-in and load it into the server. */
-@Tag("deep")
+@Tag("nightly")
 class PluginPageIT {
 
     private final int port = FreePorts.inARow(1);

@@ -58,7 +58,6 @@ class RefusedNodeIT {
 
     /** The id stays taken while the killed process may still be alive. */
     @Test
-    @Tag("deep")
     void wipedNode_rejoins_andRecoversItsData() throws IOException {
         delete(cluster.data("b"));
 

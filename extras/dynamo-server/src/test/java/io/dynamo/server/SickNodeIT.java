@@ -18,7 +18,6 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.server.FaultyMachine.Fault;
 import io.dynamo.testsupport.FreePorts;
-import io.dynamo.testsupport.Tier;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.TestFactory;
  * their defaults. Each combination has its own cluster, and several run at once, because they mostly wait.
  * {@code -Dsick.only=REGEX} selects combinations by name.
  */
-@Tag("deep")
 @Tag("nightly")
 class SickNodeIT {
 
@@ -82,7 +80,6 @@ class SickNodeIT {
         FaultyMachine.discardAll();
     }
 
-    /** The deep tier runs every fault on three nodes, and every seventh one in the other states. */
     @TestFactory
     List<DynamicTest> oneFaultyNode_inAnyState_isInvisible() {
         // Loading the classes takes longer than the default timeouts allow.
@@ -90,17 +87,14 @@ class SickNodeIT {
             List.of("put notes k v", "get notes k", "status").forEach(warmUp::run);
         }
         List<DynamicTest> tests = new ArrayList<>();
-        int row = 0;
         for (State state : State.values()) {
-            int diagonal = row++;
             for (Fault fault : Fault.values()) {
                 String name = state + "-" + fault;
-                boolean isInTier = switch (state) {
-                    case THREE_NODES -> true;
-                    case REMOVE -> fault == Fault.CRASH || fault == Fault.FREEZE || fault == Fault.ISOLATED;
-                    default -> diagonal++ % Tier.size(7, 1) == 0;
-                };
-                if (isInTier && name.matches(System.getProperty("sick.only", ".*"))) {
+                boolean isTried = state != State.REMOVE
+                        || fault == Fault.CRASH
+                        || fault == Fault.FREEZE
+                        || fault == Fault.ISOLATED;
+                if (isTried && name.matches(System.getProperty("sick.only", ".*"))) {
                     Future<?> run = clusters.submit(() -> run(name, state, fault));
                     tests.add(DynamicTest.dynamicTest(name, () -> run.get(3, TimeUnit.MINUTES)));
                 }

@@ -34,7 +34,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.session.SessionIdGenerator;
 
 /** Logs out over HTTP, with Spring Security's defaults, on the side of a network partition that has only fallbacks. */
-@Tag("deep")
+@Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FallbackLogoutIT {
     private static final Pattern CSRF = Pattern.compile("name=\"_csrf\"[^>]* value=\"([^\"]+)\"");

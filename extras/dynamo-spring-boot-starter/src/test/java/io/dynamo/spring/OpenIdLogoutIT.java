@@ -79,7 +79,7 @@ import org.springframework.web.util.UriComponentsBuilder;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the logouts of OpenID Connect on Tomcat's sessions and on ours. Each instance is a provider and a client. */
-@Tag("deep")
+@Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OpenIdLogoutIT {
     private static final String VERIFIER = "v".repeat(50);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks over gRPC that the client of a restore drill never connects to the addresses of the real cluster. */
-@Tag("deep")
+@Tag("nightly")
 class RestoreDrillClientIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first node of the README has no seeds, so it bootstraps a second cluster when it loses its data. */
-@Tag("deep")
+@Tag("nightly")
 class FirstNodeWipedIT {
 
     private static final Pattern SETTING = Pattern.compile("[a-z]+\\.[a-z]+ = (\"[^\"]+\"|\\[\"[^\"]+\"])");

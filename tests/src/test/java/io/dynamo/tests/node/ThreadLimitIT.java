@@ -55,7 +55,7 @@ class ThreadLimitIT {
     private static final DynamoConfig DISK =
             GRPC.with("storage.engine", "rocksdb").with("storage.rocksdb.path", "data");
 
-    @Tag("deep")
+    @Tag("nightly")
     @Test
     void running_atTheLimit_leavesNothingStuck(@TempDir Path directory) {
         run("update accept dial close rebuild", directory);

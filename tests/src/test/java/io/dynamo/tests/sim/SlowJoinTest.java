@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A write needs W of the next primaries, which a cluster of one cannot give alone. So it waits until they have opened. */
-@Tag("deep")
+@Tag("nightly")
 class SlowJoinTest extends GrowingCluster {
 
     @ParameterizedTest(name = "{1} join {0}")

@@ -19,7 +19,7 @@ class MembersApiTest {
     private static final int KEYS = 50;
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void nodeJoins_anotherLeaves_andADeadOneIsRemoved_losingNoKey() {
         try (DashboardServer server = DashboardServer.start(InProcessCluster.open(5, "memory", ApiClient.PATIENT), 0)) {
             growsAndShrinks(new ApiClient(server.port()));
@@ -28,7 +28,7 @@ class MembersApiTest {
 
     /** A node stops by itself once it has left, so no request may depend on it by then. */
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void reads_whileTheirNodeLeaves_areAnswered() {
         try (DashboardServer server = DashboardServer.start(InProcessCluster.open(4, "memory", ApiClient.PATIENT), 0)) {
             readsWhileTheFirstNodeLeaves(new ApiClient(server.port()));

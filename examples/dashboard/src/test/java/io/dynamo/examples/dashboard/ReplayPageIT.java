@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the control of time, the contents of messages, the address and the code of actions. The deep tier runs a sample. */
+/** Tests the control of time, the contents of messages, the address and the code of actions. */
 @Tag("nightly")
 class ReplayPageIT extends PageFixture {
 
@@ -36,7 +36,6 @@ class ReplayPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void replay_movedBackAndForth_showsWhatTheNodesHeldThen() {
         put("scrubbed", "1", "v1");
         put("scrubbed", "2", "v2");
@@ -85,7 +84,6 @@ class ReplayPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void earlierRequest_ofAnotherKey_isReplayedWithWhatItsMessagesCarried() {
         put("recalled", "\"old\"", "v1");
         page.click("#get");
@@ -104,7 +102,6 @@ class ReplayPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void keyAndTab_surviveAReload_andBackUndoesThem() {
         String usual = page.inputValue("#key");
         page.fill("#key", "a&b #1");

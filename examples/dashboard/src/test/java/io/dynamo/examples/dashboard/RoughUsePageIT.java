@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Uses the page in ways that no story does. The deep tier runs a sample. */
+/** Uses the page in ways that no story does. */
 @Tag("nightly")
 class RoughUsePageIT extends PageFixture {
 
@@ -206,7 +206,6 @@ class RoughUsePageIT extends PageFixture {
 
     /** A browser opens six connections to a server, for all its tabs together. */
     @Test
-    @Tag("deep")
     void sevenTabs_allFollowTheCluster() {
         try (BrowserContext context = window(1280, 800)) {
             List<Page> tabs = Stream.generate(() -> open(context)).limit(7).toList();

@@ -9,19 +9,16 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.testsupport.ChildProcess;
-import io.dynamo.testsupport.Tier;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds the static site, which compares each recorded story with the live one. The deep tier builds one story. */
-@Tag("deep")
+/** Builds the static site, which compares each recorded story with the live one. */
 @Tag("nightly")
 class StaticSiteIT extends PageFixture {
 
@@ -30,13 +27,12 @@ class StaticSiteIT extends PageFixture {
     @Test
     @Timeout(900)
     void stories_playFromStaticFiles_withTheLiveCaptions(@TempDir Path site) {
-        List<String> command = new ArrayList<>(
-                List.of("node", Path.of("tools", "site.mjs").toAbsolutePath().toString(), site.toString()));
-        command.addAll(List.of("versions").subList(0, Tier.size(1, 0)));
+        List<String> command =
+                List.of("node", Path.of("tools", "site.mjs").toAbsolutePath().toString(), site.toString());
         try (ChildProcess build = new ChildProcess(site, command)) {
             assertThat(build.exitCode(Duration.ofMinutes(12))).as(build::output).isZero();
             assertThat(build.output().lines().filter(line -> line.contains("the same as live")))
-                    .hasSize(Tier.size(1, 12));
+                    .hasSize(12);
         }
 
         try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {

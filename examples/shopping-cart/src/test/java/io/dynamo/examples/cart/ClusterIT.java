@@ -58,7 +58,7 @@ class ClusterIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void quantity_move_andCheckout_workThroughAnyProcess() {
         RestClient a = cluster.client("a");
         RestClient b = cluster.client("b");

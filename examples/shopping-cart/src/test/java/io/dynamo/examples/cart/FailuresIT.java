@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.DynamoConfig;
 import io.dynamo.examples.cart.RestClient.Answer;
 import io.dynamo.examples.cart.controls.Controls;
-import io.dynamo.testsupport.Tier;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -51,7 +50,6 @@ class FailuresIT {
 
     @ParameterizedTest
     @CsvSource({"memory, in-process", "rocksdb, grpc"})
-    @Tag("deep")
     @Tag("nightly")
     void sixteenClients_loseNoAcknowledgedAddition(String engine, String transport, @TempDir Path directory) {
         start(DynamoConfig.empty()
@@ -64,7 +62,7 @@ class FailuresIT {
 
         for (String event : List.of("/network/split", "/nodes/b/stop", "/network/heal", "/nodes/b/start")) {
             int before = total.get();
-            patiently("additions before " + event).until(() -> total.get() > before + Tier.size(100, 300));
+            patiently("additions before " + event).until(() -> total.get() > before + 300);
             assertThat(client.post(event, "").status()).isEqualTo(204);
         }
         isShopping.set(false);
@@ -99,7 +97,7 @@ class FailuresIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void sideWithoutAQuorum_answers503_andItsStreamIsStale_untilItHeals() throws IOException {
         start(DynamoConfig.empty());
         try (Scanner events = openStream()) {
@@ -127,7 +125,7 @@ class FailuresIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void stream_endsWithItsBrowser_orItsNode() throws IOException {
         start(DynamoConfig.empty());
         openStream().close();
@@ -140,7 +138,7 @@ class FailuresIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void close_waitsForTheStreamsToEnd() throws IOException {
         start(DynamoConfig.empty());
         Scanner events = openStream();
