@@ -1,9 +1,12 @@
 // The entry point of the cart page: sends the shoppers' requests, and subscribes to the cart at each shopper's node.
 import { ignoreRepeatedClicks } from "./clicks.js";
+import { PendingItems } from "./pending.js";
 import { createStory } from "./story.js";
 import { byId, createView, logRequest } from "./view.js";
 
 const POLL_MILLIS = 1000;
+/** The rule of CartRoutes. The service cannot report a name that a URL does not carry, such as "..". */
+const NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N} ._-]{0,63}$/u;
 const OUTCOMES = {
   NOT_APPLIED: "The node could not save this change. Nothing was written.",
   UNKNOWN: "Too few nodes confirmed this change. It may still appear in the cart.",
@@ -16,7 +19,7 @@ const state = {
   isOffline: false,
   problem: "",
   // `events` is a shopper's event stream, or null. `status` is its state: "connecting", "current", "incomplete" or "stale".
-  shoppers: [query.get("node") ?? "a", "c"].map((node, i) => ({ number: i + 1, node, cart: null, events: null, status: "connecting", problem: "" })),
+  shoppers: [query.get("node") ?? "a", "c"].map((node, i) => ({ number: i + 1, node, cart: null, pending: new PendingItems(() => render()), events: null, status: "connecting", problem: "" })),
 };
 
 async function call(method, path, body) {
@@ -29,7 +32,7 @@ async function call(method, path, body) {
   const answer = await response?.json().catch(() => null);
   if (response?.ok) return answer;
   if (!answer) throw new Error(`The service does not answer.${method === "GET" ? "" : " The change may still have been made."}`);
-  throw new Error(response.status === 503 && path.startsWith("/carts/") ? OUTCOMES[answer.outcome] : answer.error, { cause: response.status });
+  throw new Error(response.status === 503 && path.startsWith("/carts/") ? OUTCOMES[answer.outcome] : answer.error);
 }
 
 const cartPath = (shopper, rest = "") => `/carts/${encodeURIComponent(state.cartId)}${rest}?node=${shopper.node}`;
@@ -43,21 +46,20 @@ async function change(method, path, body) {
 
 // Only the streams update the carts on the page, because the response to a write may arrive after a newer event.
 const shop = {
-  add: (shopper, sku) => change("POST", cartPath(shopper, "/items"), { sku, quantity: 1 }),
+  add: (shopper, sku) => shopper.pending.add(sku, shopper.cart?.items[sku] ?? 0, change("POST", cartPath(shopper, "/items"), { sku, quantity: 1 })),
   remove: (shopper, sku) => change("DELETE", cartPath(shopper, `/items/${encodeURIComponent(sku)}`)),
   control: (path) => call("POST", path).then(refresh),
   connect(shopper, node) {
     unsubscribe(shopper);
-    Object.assign(shopper, { node, cart: null, problem: "" });
+    Object.assign(shopper, { node, cart: null, pending: new PendingItems(render), problem: "" });
     subscribe(shopper);
   },
   open(cartId = "cart-" + Math.random().toString(36).slice(2, 8)) {
+    if (!NAME.test(cartId)) throw new Error(`id must be a letter or digit, followed by at most 63 letters, digits, spaces, dots, hyphens or underscores, not "${cartId}"`);
     state.cartId = byId("cart-id").value = cartId;
     query.set("cart", cartId);
     history.replaceState(null, "", `?${query}`);
     for (const shopper of state.shoppers) shop.connect(shopper, shopper.node);
-    // EventSource hides errors, so check the id with a read. Ignore outages, which each shopper's status shows.
-    return call("GET", `/carts/${encodeURIComponent(cartId)}`).catch((error) => { if (error.cause < 503) throw error; });
   },
 };
 
@@ -117,6 +119,7 @@ ignoreRepeatedClicks();
 document.addEventListener("visibilitychange", () => state.shoppers.forEach(document.hidden ? unsubscribe : subscribe));
 await refresh();
 attempt(state, () => shop.open(query.get("cart") || "alice"));
+if (!state.cartId) shop.open("alice");
 while (true) {
   if (!document.hidden) await refresh();
   await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));

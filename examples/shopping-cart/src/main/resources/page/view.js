@@ -37,11 +37,12 @@ function updateChildren(parent, ...children) {
 
 const placeholder = (text) => [element("li", { className: "empty" }, text)];
 
-/** Lists the items of a cart. Only a live cart is known to be empty. */
-function itemRows(cart, isLive, button) {
-  const rows = Object.entries(cart?.items ?? {}).map(([sku, quantity]) => {
+/** Lists the items of a cart, with the `pending` quantities that were asked for. Only a live cart is known to be empty. */
+function itemRows(cart, isLive, button, pending = new Map()) {
+  const lines = new Map([...Object.entries(cart?.items ?? {}), ...pending]);
+  const rows = [...lines].sort(([a], [b]) => (a < b ? -1 : 1)).map(([sku, quantity]) => {
     const name = sku.endsWith(" ") ? `"${sku}"` : sku;
-    const row = element("li", {}, icon(sku), span("sku", name), span("amount", `× ${quantity}`), button?.(sku));
+    const row = element("li", {}, icon(sku), span("sku", name), span("amount", pending.has(sku) && span("pending", "pending "), `× ${quantity}`), button?.(sku));
     row.dataset.sku = sku; // so that a row is never reused for another item, which would inherit its focus
     return row;
   });
@@ -127,7 +128,10 @@ export function createView(state, shop, story, attempt) {
       button(`Use node ${id}`, shopper, () => shop.connect(shopper, id), dot(serving && !state.isOffline), id), { ariaPressed: id === shopper.node })));
     find(".status").classList.toggle("old", !isLive(shopper));
     updateChildren(find(".status"), warning(shopper) || `Live from node ${shopper.node}`);
-    updateChildren(find(".items"), ...itemRows(shopper.cart, isLive(shopper), (sku) => button(`Remove ${sku}`, shopper, () => shop.remove(shopper, sku), "Remove")));
+    const pending = shopper.pending.beyond(shopper.cart?.items ?? {});
+    // A removal could overtake the additions that are on their way.
+    const remove = (sku) => Object.assign(button(`Remove ${sku}`, shopper, () => shop.remove(shopper, sku), "Remove"), { disabled: pending.has(sku) });
+    updateChildren(find(".items"), ...itemRows(shopper.cart, isLive(shopper), remove, pending));
     updateChildren(find(".products"), ...PRODUCTS.map((sku) => button(`Add ${sku}`, shopper, () => shop.add(shopper, sku), icon(sku), sku)));
     updateChildren(find(".problem"), shopper.problem);
   }

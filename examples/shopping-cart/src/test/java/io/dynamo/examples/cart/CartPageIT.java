@@ -4,6 +4,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.BoundingBox;
 import io.dynamo.api.DynamoConfig;
@@ -41,7 +42,7 @@ class CartPageIT extends ShopInBrowser {
             step(page, "Start again", "1 version", "lamp", "lamp");
             page.getByLabel("Split the network").click();
             assertThat(page.locator("#story-title")).hasText("The network is split");
-            page.locator("#cart-id").fill(INVALID_CART);
+            page.locator("#cart-id").fill("-invalid");
             page.keyboard().press("Enter");
             assertThat(page.locator("#problem")).containsText("id must");
         }
@@ -157,7 +158,7 @@ class CartPageIT extends ShopInBrowser {
             one.getByLabel("Remove lamp").press("Enter");
             assertItems(one, "pen plant");
             page.keyboard().press("Enter");
-            one.getByLabel("Add coffee").dblclick();
+            one.getByLabel("Add coffee").click();
             one.getByLabel("Add book").focus();
             page.keyboard().down("Enter");
             page.keyboard().down("Enter");
@@ -185,6 +186,45 @@ class CartPageIT extends ShopInBrowser {
             Assertions.assertThat(one.locator(".sku").evaluate("e => e.scrollWidth - e.clientWidth"))
                     .isEqualTo(0);
             screenshot(page, "long-name");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void eachClickOnAProduct_counts_andIsPendingUntilItIsStored() {
+        try (Shop shop = start("memory")) {
+            Page page = open(shop);
+            Locator one = shopper(page, 1);
+            assertThat(page.getByText("Live from")).hasCount(2);
+            List<Route> held = new ArrayList<>();
+            page.route("**/items?*", held::add);
+
+            one.getByLabel("Add pen").click(new Locator.ClickOptions().setClickCount(5));
+
+            assertThat(one.locator(".amount")).hasText("pending × 5");
+            page.waitForCondition(() -> held.size() == 5);
+            held.forEach(Route::resume);
+            assertThat(one.locator(".amount")).hasText("× 5");
+            assertThat(shopper(page, 2).locator(".amount")).hasText("× 5");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void nameThatNoUrlCanCarry_isRefused_andTheOpenCartStays() {
+        try (Shop shop = start("memory")) {
+            Page page = open(shop);
+            for (String name : List.of("a/b", "..", "50%")) {
+                assertThat(page.getByText("Live from")).hasCount(2);
+                page.locator("#cart-id").fill(name);
+                page.keyboard().press("Enter");
+
+                assertThat(page.locator("#problem")).containsText("not \"" + name + "\"");
+            }
+            page.navigate("http://127.0.0.1:" + shop.port() + "/?cart=..");
+
+            assertThat(page.locator("#problem")).containsText("id must");
+            assertThat(page.getByText("Live from")).hasCount(2);
         }
     }
 

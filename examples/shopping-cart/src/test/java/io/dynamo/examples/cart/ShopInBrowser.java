@@ -22,8 +22,6 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs a browser, and fails a test on a script error or an unexpected response. */
 abstract class ShopInBrowser {
 
-    static final String INVALID_CART = "-invalid";
-
     private static final double TIMEOUT_MILLIS = 30_000;
 
     private static Playwright playwright;
@@ -79,9 +77,7 @@ abstract class ShopInBrowser {
             }
         });
         page.onResponse(response -> {
-            if (response.status() >= 400
-                    && response.status() != 503
-                    && !response.url().contains(INVALID_CART)) {
+            if (response.status() >= 400 && response.status() != 503) {
                 faults.add(response.status() + ": " + response.url());
             }
         });
