@@ -18,13 +18,17 @@ final class Remedies {
 
     private final List<Member> responding;
 
-    Remedies(Membership membership, List<NodeStatus> nodes) {
+    /** Whether the members share this process. Their addresses then mean nothing outside it. */
+    private final boolean isInProcess;
+
+    Remedies(Membership membership, List<NodeStatus> nodes, boolean isInProcess) {
+        this.isInProcess = isInProcess;
         this.responding = nodes.stream()
                 .filter(NodeStatus::getLive)
                 .flatMap(node -> membership.members().stream()
                         .filter(member -> member.id().equals(node.getId())))
                 .filter(member -> !member.isLeaving())
-                .filter(member -> !member.address().endsWith(":0")) // an in-process node has no port
+                .filter(_ -> !isInProcess)
                 .toList();
     }
 
@@ -63,8 +67,16 @@ final class Remedies {
                 : setting("cluster.seeds", String.join(",", addresses));
     }
 
-    /** Returns a command line that reaches this cluster. */
+    /** Returns the end of a sentence that begins with "check the network". */
+    String andAddressOf(Member member) {
+        return isInProcess ? "" : ", and that " + member.address() + " is its address";
+    }
+
+    /** Returns a command line that reaches this cluster, if one can. */
     String command(String arguments) {
+        if (isInProcess) {
+            return "the equivalent of `dynamo " + arguments + "` on `admin()`";
+        }
         String address = responding.isEmpty() ? "HOST:PORT" : responding.get(0).address();
         return "`dynamo --connect " + address + " " + arguments + "`";
     }

@@ -79,7 +79,9 @@ final class StatusCollector {
         List<NodeStatus> nodes =
                 answers.values().stream().map(AdminResponse::getStatus).toList();
         Membership membership = members.get();
-        ClusterStatus.Builder status = Diagnosis.diagnose(membership, nodes, shortfalls(nodes, membership.quorums()))
+        Remedies remedies = new Remedies(membership, nodes, core.host().isInProcess());
+        ClusterStatus.Builder status = Diagnosis.diagnose(
+                        membership, nodes, shortfalls(nodes, membership.quorums()), remedies)
                 .setNode(core.id())
                 .setMembership(
                         MembershipMapper.toProto(membership, core.membership().ringDigest()));
@@ -91,7 +93,7 @@ final class StatusCollector {
                 .forEach(peer -> status.addProblemsBuilder(0)
                         .setDescription(peer.id() + " refuses writes: its disk hangs or has failed.")
                         .setAdvice("Repair its disk and restart it. If the disk is lost, stop the node, and start it "
-                                + new Remedies(membership, nodes).asReplacement(peer.id()) + "."));
+                                + remedies.asReplacement(peer.id()) + "."));
         RestoreLimits limits = core.restoreLimits();
         status.getRestoreLimitsBuilder()
                 .setKeyBytes(limits.keyBytes())

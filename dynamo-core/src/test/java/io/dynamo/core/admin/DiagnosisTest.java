@@ -47,7 +47,7 @@ class DiagnosisTest {
                 List.of(new StoreQuorum("", 1, 1, 1)),
                 List.of("b"),
                 List.of());
-        return Diagnosis.diagnose(membership, List.of(nodes), List.of()).build();
+        return diagnosis(membership, List.of(nodes), List.of()).build();
     }
 
     @Test
@@ -148,7 +148,7 @@ class DiagnosisTest {
         Membership membership = new Membership(
                 1, Phase.STABLE, members, List.of(), List.of(new StoreQuorum("", n, 2, 2)), List.of(), List.of());
 
-        assertThat(Diagnosis.diagnose(membership, List.of(), List.of()).getNotesList())
+        assertThat(diagnosis(membership, List.of(), List.of()).getNotesList())
                 .filteredOn(note -> note.getAdvice().contains("node.zone"))
                 .map(note -> note.getDescription().replaceFirst(",.*", ""))
                 .containsExactlyElementsOf(Stream.ofNullable(expected).toList());
@@ -178,9 +178,7 @@ class DiagnosisTest {
         Membership membership = new Membership(
                 1, Phase.STABLE, members, List.of(), List.of(new StoreQuorum("", n, 1, 1)), List.of(), List.of());
 
-        assertThat(Diagnosis.diagnose(membership, reports, List.of())
-                        .getProblems(0)
-                        .getAdvice())
+        assertThat(diagnosis(membership, reports, List.of()).getProblems(0).getAdvice())
                 .contains("an empty data directory", "`dynamo.cluster.seeds=\"a:1,b:1")
                 .endsWith(removed == null ? "\"`." : ", or run `dynamo --connect a:1 remove " + removed + "`.");
     }
@@ -200,8 +198,8 @@ class DiagnosisTest {
                 .addPartitions(7)
                 .build();
 
-        ClusterStatus.Builder status = Diagnosis.diagnose(
-                membership, List.of(a, a.toBuilder().setId("b").build()), List.of(shortfall));
+        ClusterStatus.Builder status =
+                diagnosis(membership, List.of(a, a.toBuilder().setId("b").build()), List.of(shortfall));
 
         assertThat(status.getProblems(0).getAdvice().contains("remove c")).isEqualTo(isAdvised);
     }
@@ -222,7 +220,7 @@ class DiagnosisTest {
                 .map(id -> new Member(id, id + ":1", id.equals("a") ? "eu" : zone, true, false, 0))
                 .toList();
         Membership membership = new Membership(1, Phase.STABLE, members, List.of(), List.of(), List.of(), List.of());
-        return Diagnosis.diagnose(membership, List.of(nodes), List.of()).getProblemsList();
+        return diagnosis(membership, List.of(nodes), List.of()).getProblemsList();
     }
 
     private static Hints hints(Duration oldest) {
@@ -232,5 +230,11 @@ class DiagnosisTest {
                 .setOldestMillis(oldest.toMillis())
                 .setMissedWrites(1)
                 .build();
+    }
+
+    private static ClusterStatus.Builder diagnosis(
+            Membership membership, List<NodeStatus> nodes, List<Shortfall> shortfalls) {
+        return Diagnosis.diagnose(
+                membership, nodes, shortfalls, new Remedies(membership, nodes, /* isInProcess= */ false));
     }
 }

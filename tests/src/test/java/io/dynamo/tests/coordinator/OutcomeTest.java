@@ -228,7 +228,7 @@ class OutcomeTest {
                         runtime,
                         engine,
                         endpoint,
-                        new NodeCore.Host(1, false, Durability.SYNC))
+                        new NodeCore.Host(1, false, false, Durability.SYNC))
                 .join();
         try (EmbeddedNode node = new EmbeddedNode(core, runtime::close)) {
             Store<String> store = node.store("notes", TestCluster.TEXT, Reconciler.siblings());

@@ -142,7 +142,7 @@ public final class TestCluster implements AutoCloseable {
                         runtime,
                         engines.get(id),
                         endpoint,
-                        new NodeCore.Host(4, true, Durability.SYNC))
+                        new NodeCore.Host(4, true, false, Durability.SYNC))
                 .thenApply(core -> {
                     running.put(id, new Running(new EmbeddedNode(core, transport::close), core, runtime, transport));
                     return core;

@@ -87,7 +87,11 @@ public final class SimulatedMachine {
                     starting.runtime,
                     VirtualStorageEngine.open(cluster.scheduler(), starting.runtime, disk),
                     endpoint,
-                    new NodeCore.Host(shape.lanes(), true, shape.synced() ? Durability.SYNC : Durability.BUFFERED));
+                    new NodeCore.Host(
+                            shape.lanes(),
+                            true,
+                            /* isInProcess= */ false,
+                            shape.synced() ? Durability.SYNC : Durability.BUFFERED));
         } catch (StorageException e) {
             started = CompletableFuture.failedFuture(e);
         }

@@ -59,7 +59,8 @@ public final class VirtualHosts {
                 SettingsReader.read(config.with("node.address", address)).require(List.of());
         VirtualRuntime runtime = new VirtualRuntime(scheduler, settings.nodeId() + "/" + ++starts, clock(port));
         Transport transport = network.transport(address, runtime);
-        NodeCore.Host host = new NodeCore.Host(LANES, /* isVirtual= */ true, Durability.BUFFERED);
+        NodeCore.Host host =
+                new NodeCore.Host(LANES, /* isVirtual= */ true, /* isInProcess= */ false, Durability.BUFFERED);
         CompletableFuture<NodeCore> started =
                 NodeCore.start(settings, runtime, engine, new BoundTransport(transport), host);
         running.put(port, new Running(started, runtime, () -> {
