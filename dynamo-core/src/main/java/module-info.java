@@ -27,6 +27,8 @@ module io.dynamo.core {
             io.dynamo.transport.grpc;
     exports io.dynamo.internal.bulk to
             io.dynamo.json;
+    exports io.dynamo.internal.claim to
+            io.dynamo.dashboard;
     exports io.dynamo.internal.observe to
             io.dynamo.json,
             io.dynamo.transport.grpc;

@@ -11,6 +11,12 @@
   <logger name="io.dynamo.core.membership" level="ERROR" />
   <logger name="io.dynamo.core.recovery" level="ERROR" />
 
+  <!-- The nodes of the demo start in a new temporary directory. -->
+  <turboFilter class="ch.qos.logback.classic.turbo.MarkerFilter">
+    <Marker>NEW_STORE</Marker>
+    <OnMatch>DENY</OnMatch>
+  </turboFilter>
+
   <root level="WARN">
     <appender-ref ref="console" />
   </root>

@@ -4,12 +4,15 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.UnavailableException;
+import io.dynamo.api.document.Document;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.core.node.NodeCore;
 import io.dynamo.internal.admin.Inspection;
 import io.dynamo.internal.admin.MembershipMapper;
+import io.dynamo.internal.operation.TombstoneMetadata;
+import io.dynamo.internal.store.StoreContent;
 import io.dynamo.internal.store.Stores;
 import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Subtree;
@@ -19,6 +22,7 @@ import io.dynamo.spi.internal.ByteStore;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -171,14 +175,18 @@ final class AdminHandlers {
                 .thenAccept(page -> out.addAllKeys(page.items()).setNext(ByteString.copyFrom(page.next())));
     }
 
+    /** Answers with what an application would read. Documents are merged here, so that only one counts for the limit. */
     private CompletionStage<?> fillSiblings(AdminRequest request, AdminResponse.Siblings.Builder out) {
         ByteStore store = stores.apply(request.getStore(), answers);
         long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, /* isWrite= */ false);
         return store.get(request.getGet(), RequestOptions.NONE, timeoutNanos).thenAccept(read -> {
             out.setContext(read.context().toToken());
-            for (var sibling : read.values()) {
-                byte[] value = sibling.value();
-                if (EventFeed.isWithheld(value.length, read.values().size(), request.getWithValues())) {
+            List<byte[]> siblings = TombstoneMetadata.applyTo(read);
+            List<byte[]> values = StoreContent.mergedDocument(siblings)
+                    .map(merged -> List.of(Document.CODEC.encode(merged)))
+                    .orElse(siblings);
+            for (byte[] value : values) {
+                if (EventFeed.isWithheld(value.length, values.size(), request.getWithValues())) {
                     out.addWithheldBytes(value.length);
                 } else {
                     out.addValues(UnsafeByteOperations.unsafeWrap(value));

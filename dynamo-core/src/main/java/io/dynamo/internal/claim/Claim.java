@@ -2,6 +2,7 @@ package io.dynamo.internal.claim;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The value on which the claimants of a key agree.
@@ -20,5 +21,13 @@ public record Claim(String owner, long endMillis) {
 
     public boolean isHeldAt(long millis) {
         return millis < endMillis;
+    }
+
+    /** Describes this claim at a time, for tools. {@code quote} turns a text into a JSON string. */
+    public String toJson(long millis, UnaryOperator<String> quote) {
+        String expiry = end().map(Instant::toString).map(quote).orElse("null");
+        return isHeldAt(millis)
+                ? "{\"owner\":" + quote.apply(owner) + ",\"expiry\":" + expiry + "}"
+                : "{\"free\":true}";
     }
 }

@@ -7,6 +7,8 @@ import io.dynamo.api.document.Document;
 import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.claim.StoreClaims;
 import io.dynamo.proto.ClusterStatus;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,6 +38,15 @@ public enum StoreContent {
             return CLAIMS;
         }
         return MembershipMapper.isDocumentStore(status, name) ? DOCUMENTS : PLAIN;
+    }
+
+    /** Merges the siblings of a record, counter or cart. Empty unless there are some, and each is a {@link Document}. */
+    public static Optional<Document> mergedDocument(List<byte[]> siblings) {
+        try {
+            return siblings.stream().map(Document.CODEC::decode).reduce(Document.RECONCILER::merge);
+        } catch (IllegalArgumentException notADocument) {
+            return Optional.empty();
+        }
     }
 
     public static boolean isClaim(byte[] value) {

@@ -63,7 +63,7 @@ public final class Dashboard implements AutoCloseable {
         this.pages = new OpenPages(admin, Map.copyOf(settings.values));
         routes.add("GET", "/api/overview", call -> call.sendJson(overview.page()));
         try {
-            this.server = new WebServer(address, this::serve, NodeIds::format);
+            this.server = new WebServer(address, this::serve, NodeIds.CONFIGURED::format);
         } catch (RuntimeException e) {
             pages.close();
             overview.close();
@@ -233,9 +233,13 @@ public final class Dashboard implements AutoCloseable {
         byte[] password = credentials.substring(credentials.indexOf(':') + 1).getBytes(StandardCharsets.UTF_8);
         // A constant-time comparison: its duration depends only on the length of the first argument.
         if (!MessageDigest.isEqual(password, secret.getBytes(StandardCharsets.UTF_8))) {
-            call.header(
-                    "WWW-Authenticate",
-                    "Basic realm=\"Dynamo: any user name, and the token as the password\", charset=\"UTF-8\"");
+            // A browser holds a challenged request until the user logs in, so an open page would not learn of the
+            // refusal.
+            if (call.header("X-Requested-With") == null && !"text/event-stream".equals(call.header("Accept"))) {
+                call.header(
+                        "WWW-Authenticate",
+                        "Basic realm=\"Dynamo: any user name, and the token as the password\", charset=\"UTF-8\"");
+            }
             throw Problem.of(401, "Refused", "send the token as the password, with any user name")
                     .exception();
         }

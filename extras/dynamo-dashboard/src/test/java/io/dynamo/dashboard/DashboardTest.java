@@ -82,10 +82,10 @@ class DashboardTest {
                 .isEqualTo("secret");
         eventually(() -> {
             JsonNode history = json("/stores/notes/api/versions/%7Bx%7Dalice");
-            assertThat(history.at("/holdings").propertyNames()).containsExactly("A", "B", "C");
+            assertThat(history.at("/holdings").propertyNames()).containsExactly("a", "b", "c");
             assertThat(history.at("/versions/0/value").asString()).isEqualTo("secret");
         });
-        assertThat(get("/stores/notes/api/merkle?key=%7Bx%7Dalice&a=B&b=C"))
+        assertThat(get("/stores/notes/api/merkle?key=%7Bx%7Dalice&a=b&b=c"))
                 .contains("alice", "\"keyCount\":3")
                 .doesNotContain("gone");
     }
@@ -99,7 +99,7 @@ class DashboardTest {
         eventually(() -> assertThat(get("/stores/wages/api/versions/%7Bx%7Dalice"))
                 .contains("(6 bytes)")
                 .doesNotContain("secret"));
-        assertThat(get("/stores/wages/api/merkle?key=%7Bx%7Dalice&a=B&b=C"))
+        assertThat(get("/stores/wages/api/merkle?key=%7Bx%7Dalice&a=b&b=c"))
                 .contains("alice")
                 .doesNotContain("bob");
     }
@@ -222,7 +222,7 @@ class DashboardTest {
         Dynamo client = (Dynamo) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Dynamo.class}, (proxy, method, arguments) -> limited);
         try (Dashboard console = Dashboard.start(client, 0)) {
-            for (String path : List.of("data/alice", "merkle", "merkle?key=alice&a=B&b=C")) {
+            for (String path : List.of("data/alice", "merkle", "merkle?key=alice&a=b&b=c")) {
                 assertThat(send(console, "GET /stores/wages/api/" + path, "Host: localhost"))
                         .startsWith("HTTP/1.1 403")
                         .contains("permission to read");

@@ -139,7 +139,7 @@ class ShownValuesTest {
     private static String everything(String key) throws IOException {
         StringBuilder all = new StringBuilder(get("notes/api/versions/" + key))
                 .append(get("notes/api/data/" + key))
-                .append(get("notes/api/merkle?a=A&b=B&key=" + key))
+                .append(get("notes/api/merkle?a=a&b=b&key=" + key))
                 .append(get("notes/api/cluster"))
                 .append(get("notes/api/events"));
         for (JsonNode id : json("notes/api/events").findValues("traceId")) {

@@ -120,21 +120,13 @@ abstract class DataCommand implements Callable<Integer> {
 
     /** Returns the merged siblings; empty unless each is a {@link Document}, the CRDT of a Java record. */
     static Optional<Document> document(ReadResult<byte[]> read) {
-        try {
-            return read.siblings().stream().map(Document.CODEC::decode).reduce(Document.RECONCILER::merge);
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        return StoreContent.mergedDocument(read.siblings());
     }
 
     /** Returns the owner and the expiry of a claim as JSON; empty unless each sibling is a claim. */
     static Optional<String> claimAsJson(ReadResult<byte[]> read) {
-        return StoreClaims.stored(read.siblings()).map(claim -> {
-            if (!claim.isHeldAt(System.currentTimeMillis())) {
-                return "{\"free\":true}";
-            }
-            return "{\"owner\":" + JsonLines.quote(claim.owner()) + ",\"expiry\":" + JsonLines.time(claim.end()) + "}";
-        });
+        return StoreClaims.stored(read.siblings())
+                .map(claim -> claim.toJson(System.currentTimeMillis(), JsonLines::quote));
     }
 
     /** Returns a record or a claim as one line of JSON; empty for plain values. */

@@ -91,29 +91,29 @@ class DashboardCommandIT {
         }
         eventually(() -> {
             JsonNode nodes = nodes();
-            assertThat(nodes.at("/1/missedWrites/C").asInt()).isEqualTo(40);
+            assertThat(nodes.at("/1/missedWrites/c").asInt()).isEqualTo(40);
             assertThat(nodes.findValuesAsString("up")).containsExactly("true", "true", "false");
             assertThat(nodes.at("/2/unseen").asString()).isNotEmpty();
         });
         assertThat(get("data/cart-7").at("/siblings/0/value").asString()).isEqualTo("tea");
-        eventually(() -> assertThat(holders("cart-7")).containsExactly("A", "B"));
+        eventually(() -> assertThat(holders("cart-7")).containsExactly("a", "b"));
 
         cluster.restart("c");
-        eventually(() -> assertThat(holders("cart-7")).containsExactly("A", "B", "C"));
-        assertThat(get("events").toString()).contains("Events of C may be missing");
+        eventually(() -> assertThat(holders("cart-7")).containsExactly("a", "b", "c"));
+        assertThat(get("events").toString()).contains("Events of c may be missing");
     }
 
     private void joinAndLeave(CommandLineCluster cluster) {
         try (DynamoNode d = cluster.join(DynamoConfig.empty().with("node.id", "d"))) {
             eventually(() ->
-                    assertThat(nodes().at("/3/beliefs/A/state").asString()).isEqualTo("up"));
+                    assertThat(nodes().at("/3/beliefs/a/state").asString()).isEqualTo("up"));
             assertThat(cluster.nodes()
                             .node("a")
                             .admin()
                             .change(MembershipChange.leave(d.id()).forced()))
                     .succeedsWithin(Duration.ofSeconds(60));
         }
-        eventually(() -> assertThat(nodes().findValuesAsString("id")).containsExactly("A", "B", "C"));
+        eventually(() -> assertThat(nodes().findValuesAsString("id")).containsExactly("a", "b", "c"));
     }
 
     private List<String> holders(String key) throws Exception {

@@ -38,7 +38,7 @@ final class DashboardServer implements AutoCloseable {
                     .add("GET", "/" + document, call -> call.send("text/plain; charset=utf-8", FILES.read(document)));
         }
         this.http = new WebServer(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::serve, NodeIds::format);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), this::serve, NodeIds.PAPER::format);
     }
 
     /** Starts the server. Closing it also closes the cluster. */

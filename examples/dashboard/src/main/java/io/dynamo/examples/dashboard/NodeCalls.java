@@ -124,7 +124,10 @@ final class NodeCalls {
 
     private ProblemException unresponsive() {
         return Problem.failed(
-                        503, "Node not running", "node " + NodeIds.format(node) + " does not respond", Outcome.UNKNOWN)
+                        503,
+                        "Node not running",
+                        "node " + NodeIds.PAPER.format(node) + " does not respond",
+                        Outcome.UNKNOWN)
                 .exception();
     }
 

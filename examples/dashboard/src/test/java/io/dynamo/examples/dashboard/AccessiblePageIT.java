@@ -74,7 +74,7 @@ class AccessiblePageIT extends PageFixture {
             api.post("/api/nodes/D/kill", "");
             assertThat(page.locator("#health")).hasText("D is down");
             page.mouse().up();
-            assertThat(page.locator("[data-name=r] output")).hasText("1");
+            assertThat(page.locator("[data-name=r] output:not(.pending)")).hasText("1");
             press(page, ".link .hit >> nth=0");
             api.post("/api/nodes/D/revive", "");
             assertThat(page.locator("#health")).hasText("All 5 nodes are up");

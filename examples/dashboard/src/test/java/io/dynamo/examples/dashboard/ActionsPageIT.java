@@ -58,17 +58,19 @@ class ActionsPageIT extends PageFixture {
 
     @Test
     @Tag("deep")
-    void doubleClick_actsOnce_evenIfTheFirstClickHasFinished() {
+    void doubleClick_actsOnce_evenIfTheFirstClickHasFinished_unlessItCounts() {
         Locator.DblclickOptions slowly = new Locator.DblclickOptions().setDelay(250);
         page.fill("#key", "twice");
         page.fill("#value", "\"typed\"");
         page.locator("#put").dblclick(slowly);
         assertThat(page.locator("#said h2")).containsText("is stored");
         page.locator(".power[data-node=A]").dblclick(slowly);
-        page.getByLabel("Fewer responses a read waits for").dblclick(slowly);
-        assertThat(page.locator("[data-name=r] output")).hasText("1");
+        assertThat(page.locator("#health")).containsText("A is down");
+        assertThat(changes).containsExactly("PUT data/twice", "POST nodes/A/kill");
+        page.getByLabel("Fewer responses a read waits for").click();
+        page.getByLabel("More responses a read waits for").dblclick(slowly);
 
-        assertThat(changes).containsExactly("PUT data/twice", "POST nodes/A/kill", "POST cluster/config");
+        assertThat(page.locator("[data-name=r] output:not(.pending)")).hasText("3");
         assertThat(page.inputValue("#value")).isEqualTo("\"typed\"");
     }
 
@@ -128,7 +130,7 @@ class ActionsPageIT extends PageFixture {
                         && response.request().postData().contains("r"),
                 () -> page.getByLabel("More responses a read waits for").click());
 
-        assertThat(page.locator(".tunable output")).hasText(new String[] {"4", "3", "2"});
+        assertThat(page.locator(".tunable output:not(.pending)")).hasText(new String[] {"4", "3", "2"});
     }
 
     @Test

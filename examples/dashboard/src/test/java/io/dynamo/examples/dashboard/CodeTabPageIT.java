@@ -35,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class CodeTabPageIT extends PageFixture {
 
+    /** A string constant in Java has at most 65,535 bytes. */
+    private static final String LONG_VALUE = '"' + "a€😀".repeat(20_000) + '"';
+
     private final ApiClient api = new ApiClient(server.port());
 
     @Test
@@ -63,6 +66,7 @@ class CodeTabPageIT extends PageFixture {
             assertThat(store.get("merged").siblings()).as(program).containsExactly("3");
             assertThat(store.get("deleted").siblings()).as(program).isEmpty();
             assertThat(store.get("cleared").siblings()).as(program).isEmpty();
+            assertThat(store.get("long").siblings()).containsExactly(LONG_VALUE);
             assertThat(store.get("foreign").siblings()).as(program).containsExactly("3");
             assertThat(store.get("outage").siblings()).as(program).containsExactly("2");
             runTheBlockingRemoval(lines, cluster, directory);
@@ -105,9 +109,13 @@ class CodeTabPageIT extends PageFixture {
         page.click(".version >> text=v1");
         put(page, "foreign", 3);
         put(page, "cleared", 1);
-        page.selectOption("#after", "");
         page.click("#delete");
         assertThat(page.locator("#said h2")).containsText("The tombstone v2");
+        page.fill("#key", "long");
+        page.fill("#value", LONG_VALUE);
+        page.click("#put");
+        assertThat(page.locator("#said h2")).containsText("v1 is stored");
+
         page.fill("#key", "k".repeat(1_025));
         page.waitForResponse(response -> response.request().method().equals("PUT"), () -> page.click("#put"));
     }
@@ -125,7 +133,7 @@ class CodeTabPageIT extends PageFixture {
                 response -> response.status() == 202,
                 () -> page.getByLabel("More replicas of each key").click());
         page.click("#heal");
-        assertThat(page.locator("[data-name=n] output")).hasText("4");
+        assertThat(page.locator("[data-name=n] output:not(.pending)")).hasText("4");
         assertThat(health).hasText("All 5 nodes are up");
         page.click("#tab-trees");
         page.waitForResponse("**/api/merkle/compare", () -> page.click("#compare"));
@@ -136,7 +144,7 @@ class CodeTabPageIT extends PageFixture {
         page.waitForResponse(
                 "**/api/cluster/config",
                 () -> page.getByLabel("More acknowledgements a write waits for").click());
-        assertThat(page.locator("[data-name=w] output")).hasText("3");
+        assertThat(page.locator("[data-name=w] output:not(.pending)")).hasText("3");
         page.click("#tab-gossip");
         page.click("#rumour");
         assertThat(page.locator("#said h2")).containsText("learned of the change");

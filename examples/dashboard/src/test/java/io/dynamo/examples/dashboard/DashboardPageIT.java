@@ -134,13 +134,13 @@ class DashboardPageIT extends PageFixture {
                 BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context, own);
             page.click("[aria-label='Fewer responses a read waits for']");
-            assertThat(page.locator("[data-name=r] output")).hasText("1");
+            assertThat(page.locator("[data-name=r] output:not(.pending)")).hasText("1");
             assertThat(page.locator("#consequence")).not().containsText("Reads always see the last write.");
             page.click("[aria-label='More acknowledgements a write waits for']");
-            assertThat(page.locator("[data-name=w] output")).hasText("3");
+            assertThat(page.locator("[data-name=w] output:not(.pending)")).hasText("3");
             assertThat(page.locator("#consequence")).containsText("Reads always see the last write.");
             page.click("[aria-label='More replicas of each key']");
-            assertThat(page.locator("[data-name=n] output")).hasText("4");
+            assertThat(page.locator("[data-name=n] output:not(.pending)")).hasText("4");
             assertThat(page.locator("#consequence")).not().containsText("Reads always see the last write.");
         }
         assertThat(faults).isEmpty();
@@ -182,7 +182,7 @@ class DashboardPageIT extends PageFixture {
             page.click("#put");
             assertThat(page.locator("#said h2")).hasText(Pattern.compile("v1 is stored on .*"));
             api.post("/api/cluster/config", "{\"r\": 1}");
-            assertThat(page.locator("[data-name=r] output")).hasText("1");
+            assertThat(page.locator("[data-name=r] output:not(.pending)")).hasText("1");
             String rest = Json.write(list.subList(1, 5));
             api.post("/api/network", "{\"from\": \"" + list.get(0) + "\", \"to\": " + rest + ", \"cut\": true}");
             String seen = api.get("/api/data/stale").text("/context");
@@ -198,7 +198,7 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Three nodes have no fallback, so two stories cannot be played. After a restart the page drops its old state. */
+    /** Three nodes have no fallback, so three stories cannot be played. After a restart the page drops its old state. */
     @Test
     void restartedDashboard_resetsThePage() {
         DashboardServer first = DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);

@@ -31,7 +31,7 @@ class DataDirectoryIT {
     void data_ofARemovedNodeAndAfterCtrlC_isRemoved() throws IOException {
         try (ChildProcess demo = start(0)) {
             demo.awaitOutput("Ctrl-C stops");
-            assertThat(demo.output()).contains("storage rocksdb");
+            assertThat(demo.output()).contains("storage rocksdb").doesNotContain("check the path");
             Path data = directories().get(0);
             assertThat(data.resolve("d")).isNotEmptyDirectory();
 

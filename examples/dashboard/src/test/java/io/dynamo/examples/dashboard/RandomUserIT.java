@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.testsupport.Tier;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -29,7 +30,6 @@ import org.slf4j.LoggerFactory;
  * the user waits for the page, so that a seed ({@code -Dseed=N}) takes much the same way each time. At night the user is hasty, and
  * the seed is the number of the day.
  */
-@Tag("deep")
 @Tag("nightly")
 class RandomUserIT extends PageFixture {
     private static final int ACTIONS = Integer.getInteger("actions", Tier.size(15, 500));
@@ -59,12 +59,10 @@ class RandomUserIT extends PageFixture {
     }
 
     @Test
+    @Tag("deep")
     @Timeout(1_800)
     void randomActions_leaveThePageWorkingAndTrue() throws URISyntaxException {
-        try (BrowserContext context = browser.context(1440, 1000, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
-            for (String script : List.of("random-user.js", "claims.js")) {
-                context.addInitScript(Path.of(getClass().getResource(script).toURI()));
-            }
+        try (BrowserContext context = checkedContext()) {
             Page page = open(context);
             RandomUser user = new RandomUser(page, SEED);
             List<String> problems = new ArrayList<>();
@@ -100,6 +98,36 @@ class RandomUserIT extends PageFixture {
                 api.awaitAllWritesFound();
             }
         }
+    }
+
+    /** The targets of handoffs then change from one poll to the next, so each request for the state sees other ones. */
+    @Test
+    @Tag("nightly")
+    void handoffsDuringAJoinWithACutLink_areThoseThatTheServerHasSent() throws URISyntaxException {
+        try (DashboardServer own = DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
+                BrowserContext context = checkedContext()) {
+            Page page = open(context, own);
+            ApiClient api = new ApiClient(own.port());
+            page.click("#writing");
+            api.post("/api/network", "{\"from\": \"A\", \"to\": \"B\", \"cut\": true}");
+            api.post("/api/nodes", "");
+            assertThat(page.waitForSelector("#health:has-text('handoff')")).isNotNull();
+
+            List<Object> wrong = new ArrayList<>();
+            for (int look = 0; look < 100; look++) {
+                wrong.addAll((List<?>) page.evaluate("user.untrue(0)"));
+            }
+
+            assertThat(wrong).noneMatch(finding -> finding.toString().matches("not true: [^{]* handoff to .*"));
+        }
+    }
+
+    private BrowserContext checkedContext() throws URISyntaxException {
+        BrowserContext context = browser.context(1440, 1000, ColorScheme.LIGHT, ReducedMotion.REDUCE);
+        for (String script : List.of("random-user.js", "claims.js")) {
+            context.addInitScript(Path.of(getClass().getResource(script).toURI()));
+        }
+        return context;
     }
 
     /** Waits until the page has no request or story step under way. Returns false if the time is up first. */

@@ -97,11 +97,10 @@ class RegionsPageIT extends PageFixture {
     void otherStories_endWell_orSayWhatTheyNeed() {
         try (DashboardServer own = DashboardServer.start(InProcessCluster.open(Regions.NODES, "memory", CONFIG), 0);
                 Page page = open(context, own)) {
-            for (String story : List.of("split", "stale", "repair")) {
+            for (String story : List.of("failure", "split", "stale", "repair")) {
                 TestBrowser.chooseStory(page, story);
                 assertThat(page.locator("#caption p")).containsText("start the dashboard without --regions");
             }
-            play(page, "failure", "caught up");
             play(page, "versions", "v5 replaces v3 and v4");
             play(page, "detection", "The nodes can reach each other again");
             play(page, "rumour", "F learned of the change from");

@@ -133,7 +133,7 @@ class ValuesPageIT extends PageFixture {
         try (BrowserContext context = context()) {
             Page page = lookUp(context, "old");
             assertThat(page.locator(".about .clock"))
-                    .hasText(new String[] {"(A,2), clock unknown", "(A,3), clock unknown"});
+                    .hasText(new String[] {"(a,2), clock unknown", "(a,3), clock unknown"});
             assertThat(page.locator("#panel")).not().containsText("has not seen");
             assertThat(page.locator(".about .opens-value")).hasCount(2);
             assertThat(page.evaluate(HIDDEN_PIXELS_OF_GRAPH)).isEqualTo(0);

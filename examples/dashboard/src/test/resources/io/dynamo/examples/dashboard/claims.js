@@ -8,6 +8,7 @@
   const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
 
   const get = (url) => user.send(`api/${url}`).then((response) => response.json());
+  addEventListener("click", ({ target }) => { user.hasPressedDelete ||= !!target.closest("#delete"); }, { capture: true });
   const lists = new Map();
   /** All lines of the log, oldest first. */
   const events = [];
@@ -65,7 +66,7 @@
   const lacking = (s, name) => s.owners.filter((id) => !s.holding(id).versions.includes(name)).length;
   const own = (s, id) => (s.holding(id).hintFor.length ? [] : s.holding(id).versions);
   const isWhole = (s) => same(s.up, s.all) && !s.links.length;
-  const isSure = (s, r, w) => r + w > s.n && !s.waiting.length && (isWhole(s) || s.all.length <= s.n)
+  const isSure = (s, r, w) => r + w > s.n && s.up.length >= r && !s.waiting.length && (isWhole(s) || s.all.length <= s.n)
     && s.live(s.heads).every((name) => lacking(s, name) < r && s.up.some((id) => s.holding(id).versions.includes(name)));
   /** While the workload writes, a count has changed by the time that it is checked. */
   const counts = (s, real, n) => (s.workload.running ? real > 0 : real === n);
@@ -97,7 +98,7 @@
   /** Each claim with its check, which gets the state and the parts in braces. */
   const CLAIMS = {
     // The top of the page.
-    "All {n} nodes are up": (s, n) => s.up.length === n && s.all.length === n && !s.links.length && !s.waiting.length,
+    "All {n} nodes are up|The node is up": (s, n = 1) => s.up.length === n && s.all.length === n && !s.links.length && !s.waiting.length,
     "{nodes} (?:is|are) down": (s, ids) => ids.every((id) => s.node(id) && !s.node(id).up),
     "{nodes} (?:is|are) paused": (s, ids) => same(ids, s.ids(({ paused }) => paused)),
     "{n} links? (?:is|are) cut": (s, n) => n === sum(s.all.map((a) => s.all.filter((b) => a < b && s.isCut(a, b)).length)),
@@ -108,6 +109,7 @@
     "(?:{node} is (?:joining|leaving)|The ring is changing)(?:, and waits for {nodes})?(?:, [\\d,]+ replicas? to check)?": (s, id, awaited = []) =>
       s.members.change.startsWith(id ?? "The ring") && awaited.every((one) => !s.up.includes(one) || s.all.some((other) => s.isCut(one, other))),
     "Reads (?:always|now) see the last write": (s) => isSure(s, s.r, s.w),
+    "Reads fail until (?:a node is|{n} nodes are) up": (s, r = 1) => s.up.length < r,
     "Reads may be stale, because R . W ≤ N": (s) => s.r + s.w <= s.n,
     "Reads may be stale until all hints are delivered": (s) => s.waiting.length,
     // The Quorum tab describes the setting that the user points at, whose R may be smaller.
@@ -126,14 +128,18 @@
     "lost: not checked yet": (s) => !isWhole(s) || s.nodes.some(({ diskDelayMillis }) => diskDelayMillis),
     "{n} accepted(?:, {n} rejected)?, (?:{n} unchecked, {n} lost|checked after healing)": (s, n, _refused, _unchecked, lost) =>
       (s.workload.running ? n <= s.workload.acknowledged : n === s.workload.acknowledged) && (!lost || user.mayHaveLost()),
-    "Setting {n} {n} {n}": (s, n, r, w) => n === s.n && r === s.r && w === s.w,
+    "Setting {key} is {n}": (s, name, value) => s[name] === value,
+    "Setting {key} is pending": (s, name) => s.isConfiguring || (s.members.change && asked("cluster/config").some((change) => name in change)),
     "Node {node}, (?:up|down)(?:, holds (?:{versions}|\\d+ versions|.+ for .+))?": (s, id, names) => !names || same(names, s.holding(id).versions),
 
     // Requests.
     "(?:Get|Put|Delete) {key}": (s, key) => s.key.startsWith(key),
-    "The read found one version": () => read((found) => found.length === 1),
-    "There is nothing to delete": () => answered(({ status }) => status === 404),
-    "The key has changed meanwhile|Nothing was written: .+": () => justAnswered(({ siblings }) => siblings.length),
+    "The read found one value": () => read((found) => found.length === 1),
+    "There is nothing to delete|A delete removes only the versions that it replaces, and none is chosen": () => user.hasPressedDelete,
+    "The read before the write missed {versions}": (s, names) => read((found) => !names.some((name) => found.includes(name))),
+    "The node that takes your requests cannot read {versions} now": (s, names) =>
+      names.every((name) => s.heads.includes(name) && (!s.up.length || s.up.some((entry) => !s.all.some((id) => reaches(s, entry, id) && s.holding(id).versions.includes(name))))),
+    "The key has changed meanwhile|Nothing was written: .+": () => justAnswered(({ siblings, status }) => status === 404 || siblings.length),
     "Enough nodes have acknowledged it|The (?:write|tombstone) is stored": () => answered(({ replicas }) => replicas.length >= 0),
     "The (?:write|tombstone) has reached no primary replica": () => answered((answer) => !copies(answer, false).length),
     "A request was rejected|The outcome of a write is unknown": wasRefused,
@@ -142,7 +148,7 @@
     "(?:The tombstone )?{versions} has reached no primary replica": (s, [name]) => written(name, (answer) => !copies(answer, false).length),
     "(?:The tombstone )?{versions} is stored": (s, [name]) => written(name, () => true),
     "The (?:write|tombstone) is stored on {nodes}": (s, ids) => answered((answer) => same(ids, copies(answer, false))),
-    "The read found {n} versions": (s, n) => read((found) => found.length === n),
+    "The read found {n} values": (s, n) => read((found) => found.length === n),
     "{nodes} stored it": (s, ids) => logged(/stored it/, ids),
     "{nodes} (?:has a hint|have hints) for {nodes}": (s, holders, targets) => answered((answer) => same(holders, copies(answer, true))
       && targets.every((id) => answer.replicas.some(({ hintFor }) => hintFor?.includes(id)))),
@@ -407,7 +413,7 @@
   const sentences = (list) => list.flatMap((words) => words.split(/[.;?](?: |$)/)).map((sentence) => sentence.trim()).filter(Boolean);
   const isEarlier = () => texts("#said > h2")[0].startsWith("An earlier");
   /** The server's own words, which the page passes on: a refusal, or the line in the log of an earlier request. */
-  const isQuoted = (sentence) => answered(({ title, detail, problem = detail }) => title === sentence || problem.includes(sentence.replace("Reason: ", "")))
+  const isQuoted = (sentence) => answered(({ title, detail, problem = detail }) => title === sentence || problem.includes(sentence))
     || (isEarlier() && events.some((event) => event.text.includes(sentence)));
   let states = [];
   let judged = new Set();
@@ -426,7 +432,7 @@
     const menu = sentences(texts("#menu:popover-open > :is(h3, p)"));
     return [
       ...sentences(texts("#health, #consequence:not(.preview) span, #counts, #score:not([hidden]) > span, #strategy-words, #panel h3, #panel p")),
-      `Setting ${texts(".tunable output").join(" ")}`,
+      ...all(".tunable output", ({ parentElement, className, textContent }) => `Setting ${parentElement.dataset.name} is ${className || textContent}`),
       ...all(isPast ? "#panel .setting" : "#panel .setting, .disc", ({ ariaLabel }) => ariaLabel),
       ...all("#panel .hints li", ({ children }) => [...children].map(({ textContent }) => textContent).join(" ")),
       ...all("#panel .belief[title]", ({ title }) => title.split(":")[0]),
@@ -455,6 +461,8 @@
     let reports, now, recent, wrong;
     await user.until(async () => {
       const present = readPresent();
+      // The page shows one of the last states that it was sent. Under writes, a look may never see that state again.
+      const lastSent = user.answers.filter(({ nodes, members }) => nodes && members).slice(-3);
       reports = readReports();
       let lines;
       [now, { events: lines }] = await Promise.all([look(), get(`events?after=${events.at(-1)?.id ?? 0}&limit=10000`)]);
@@ -462,8 +470,9 @@
       states.push(now);
       recent = states.filter(({ at }) => at > now.at - 1000);
       // The server has also sent states to the page, between two looks.
-      const between = since((now.at - states[0].at) / 1000).filter(({ nodes, members }) => nodes && members).map((cluster) => stateOf({ ...now.parts, cluster }));
-      wrong = [...present.flatMap((sentence) => judge(sentence, now.workload.running ? recent : [now])),
+      const withCluster = (cluster) => stateOf({ ...now.parts, cluster });
+      const between = since((now.at - states[0].at) / 1000).filter(({ nodes, members }) => nodes && members).map(withCluster);
+      wrong = [...present.flatMap((sentence) => judge(sentence, now.workload.running ? [...recent, ...lastSent.map(withCluster)] : [now])),
         ...reports.filter((sentence) => !judged.has(sentence)).flatMap((sentence) => judge(sentence, [...states, ...between]).filter(() => !isQuoted(sentence)))]
         .filter((finding) => !reported.has(kind(finding)));
       return wrong.every((finding) => finding.startsWith("no check"));

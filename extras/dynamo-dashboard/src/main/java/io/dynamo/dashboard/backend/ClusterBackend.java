@@ -32,6 +32,10 @@ public interface ClusterBackend extends AutoCloseable {
 
     Description description();
 
+    default NodeIds nodeIds() {
+        return description().isDemo() ? NodeIds.PAPER : NodeIds.CONFIGURED;
+    }
+
     /** Returns whether values and the list of keys may be shown. */
     default boolean showsValues() {
         return true;

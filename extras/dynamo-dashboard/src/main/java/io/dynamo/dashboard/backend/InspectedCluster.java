@@ -226,8 +226,17 @@ public final class InspectedCluster implements ClusterBackend {
         return List.copyOf(feeds.keySet());
     }
 
+    /** Reads a key through a member; empty if that does not respond to the dashboard. */
+    public Optional<ShownRead> read(String member, String key) {
+        return inspected(member).map(node -> node.read(key));
+    }
+
     @Override
-    public Optional<NodeAccess> node(String id) {
+    public Optional<? extends NodeAccess> node(String id) {
+        return inspected(id);
+    }
+
+    private Optional<InspectedNode> inspected(String id) {
         return Optional.ofNullable(feeds.get(id)).flatMap(feed -> feed.view).map(view -> new InspectedNode(this, view));
     }
 

@@ -1,7 +1,6 @@
 package io.dynamo.dashboard.backend;
 
 import com.google.protobuf.ByteString;
-import io.dynamo.api.Context;
 import io.dynamo.api.admin.ClusterAdmin.Membership;
 import io.dynamo.api.inspect.NodeInspector.Leaf;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** Reads from a member of a real cluster through admin requests. {@code view} is its latest reported status. */
 record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeAccess {
@@ -40,10 +38,12 @@ record InspectedNode(InspectedCluster cluster, NodeStatus view) implements NodeA
 
     @Override
     public Found get(String key) {
-        AdminResponse.Siblings read = askAndWait(cluster.request().setGet(key)).getGet();
-        Stream<String> values = read.getValuesList().stream().map(value -> cluster.text(value.toByteArray()));
-        Stream<String> sizes = read.getWithheldBytesList().stream().map(ShownValues::size);
-        return new Found(Stream.concat(values, sizes).toList(), Context.fromToken(read.getContext()));
+        ShownRead read = read(key);
+        return new Found(read.texts(), read.context());
+    }
+
+    ShownRead read(String key) {
+        return new ShownRead(askAndWait(cluster.request().setGet(key)).getGet(), cluster::text);
     }
 
     @Override

@@ -5,23 +5,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Converts node ids for the page: one-letter ids appear in upper case, as in the paper. */
-public final class NodeIds {
+/** How a page spells the ids of nodes. */
+public enum NodeIds {
+    /** As in the settings and commands of an operator. */
+    CONFIGURED,
+    /** The demo's ids, which have one letter, in upper case as in the paper. */
+    PAPER;
 
     private static final int LETTERS = 26;
-
-    private NodeIds() {}
 
     /** Returns the id of the node with this number, counted from 0; empty beyond z. */
     public static Optional<String> ofNumber(int number) {
         return number < LETTERS ? Optional.of(String.valueOf((char) ('a' + number))) : Optional.empty();
     }
 
-    public static String format(String id) {
-        return id.length() == 1 ? id.toUpperCase(Locale.ROOT) : id;
+    public String format(String id) {
+        return this == PAPER ? id.toUpperCase(Locale.ROOT) : id;
     }
 
-    public static List<String> format(Collection<String> ids) {
-        return ids.stream().map(NodeIds::format).toList();
+    public List<String> format(Collection<String> ids) {
+        return ids.stream().map(this::format).toList();
     }
 }

@@ -3,6 +3,7 @@ package io.dynamo.dashboard.http;
 import io.dynamo.api.Context;
 import io.dynamo.api.InvalidContextException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -43,7 +44,11 @@ public final class Input {
 
     /** Refuses unknown fields, so that a typo does not look like success. */
     public static void onlyFields(JsonNode object, List<String> allowed) {
-        for (String name : object.propertyNames()) {
+        onlyFields(object.propertyNames(), allowed);
+    }
+
+    public static void onlyFields(Collection<String> names, List<String> allowed) {
+        for (String name : names) {
             if (!allowed.contains(name)) {
                 throw Problem.badInput(Problem.truncate(name), "(unknown field)", String.join(", ", allowed));
             }

@@ -1,6 +1,7 @@
 package io.dynamo.dashboard.http;
 
-import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -11,10 +12,12 @@ import tools.jackson.databind.json.JsonMapper;
 /** Handles stored values as JSON text. Parsing them into a tree would alter numbers, and drop duplicate names. */
 public final class JsonText {
 
-    /** Numbers are never converted, so their length needs no limit. */
+    /** The parser builds no values and does not recurse, so it needs no limits. One would pass JSON off as other text. */
     private static final JsonMapper MAPPER = new JsonMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNumberLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxNestingDepth(Integer.MAX_VALUE)
                     .build())
             .build());
 
@@ -47,20 +50,31 @@ public final class JsonText {
         return out.toString();
     }
 
-    /** Returns the text of a member's value; empty if {@code json} is not an object with that member. */
-    public static Optional<String> member(String json, String name) {
-        Optional<String> found = Optional.empty();
+    /** Returns the texts of an object's members by their names; none if {@code json} is another value. */
+    public static Map<String, String> members(String json) {
+        Map<String, String> members = new LinkedHashMap<>();
         try (JsonParser parser = MAPPER.createParser(json)) {
             boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
             while (isObject && parser.nextToken() == JsonToken.PROPERTY_NAME) {
-                boolean isWanted = parser.currentName().equals(name);
+                String name = parser.currentName();
                 parser.nextToken();
                 int from = (int) parser.currentTokenLocation().getCharOffset();
                 parser.skipChildren().finishToken();
-                int to = (int) parser.currentLocation().getCharOffset();
-                found = isWanted ? Optional.of(json.substring(from, to)) : found;
+                members.put(name, json.substring(from, (int)
+                        parser.currentLocation().getCharOffset()));
             }
         }
-        return found;
+        return members;
+    }
+
+    /** Returns how deeply the arrays and objects of a JSON text are nested. */
+    public static int depth(String json) {
+        int depth = 0;
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            while (parser.nextToken() != null) {
+                depth = Math.max(depth, parser.streamReadContext().getNestingDepth());
+            }
+        }
+        return depth;
     }
 }

@@ -7,7 +7,6 @@ import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterOverview.Belief;
@@ -225,7 +224,7 @@ public final class ClusterWatch implements AutoCloseable {
                         members.map(membership -> membership.phase().name().toLowerCase(Locale.ROOT))
                                 .orElse(""),
                         isExternalChange ? "The ring is changing" : change,
-                        backend.nextId().map(NodeIds::format).orElse(""),
+                        backend.nextId().map(backend.nodeIds()::format).orElse(""),
                         announcement.textAt(number),
                         gossip.informed(),
                         initialMemberCount),
@@ -278,7 +277,7 @@ public final class ClusterWatch implements AutoCloseable {
         Map<String, Long> hintCounts = new TreeMap<>();
         Map<String, Long> missed = new TreeMap<>();
         for (MemberStatus member : view.map(NodeStatus::getMembersList).orElse(List.of())) {
-            String other = NodeIds.format(member.getId());
+            String other = backend.nodeIds().format(member.getId());
             if (member.getState() == MemberStatus.State.SELF) {
                 continue;
             }
@@ -291,12 +290,13 @@ public final class ClusterWatch implements AutoCloseable {
             }
         }
         if (view.isPresent()) {
-            hints.removeStale(NodeIds.format(id), hintCounts.keySet(), askedMillis);
+            hints.removeStale(backend.nodeIds().format(id), hintCounts.keySet(), askedMillis);
         }
-        if (gossip.isUninformed(NodeIds.format(id))) {
+        if (gossip.isUninformed(backend.nodeIds().format(id))) {
             backend.node(id)
                     .flatMap(node -> tryQuery(() -> node.members().number()))
-                    .ifPresent(number -> gossip.recordKnownStep(NodeIds.format(id), number, askedMillis));
+                    .ifPresent(
+                            number -> gossip.recordKnownStep(backend.nodeIds().format(id), number, askedMillis));
         }
         int recovering = view.map(NodeStatus::getRecovery)
                 .map(RecoveryProgress::getPartitions)
@@ -307,7 +307,7 @@ public final class ClusterWatch implements AutoCloseable {
                 ? view.isPresent()
                 : viewsOf(id, backend.ids()).anyMatch(status -> status.getState() == MemberStatus.State.UP);
         return new ClusterOverview.Node(
-                NodeIds.format(id),
+                backend.nodeIds().format(id),
                 isUp,
                 unreachableReason,
                 backend.isPaused(id),

@@ -33,12 +33,17 @@ public final class Comparisons {
             boolean copied) {}
 
     private final Map<String, Result> kept = new LinkedHashMap<>();
+    private final NodeIds ids;
     private long equalCount;
+
+    Comparisons(NodeIds ids) {
+        this.ids = ids;
+    }
 
     synchronized Result add(NodeEvent.ReplicasCompared event) {
         Result result = new Result(
-                NodeIds.format(event.node()),
-                NodeIds.format(event.with()),
+                ids.format(event.node()),
+                ids.format(event.with()),
                 event.partition(),
                 event.at().toEpochMilli(),
                 event.hashesCompared(),

@@ -28,13 +28,15 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     private final Comparisons comparisons;
     private final GossipNews gossip;
     private final ClusterBackend backend;
+    private final NodeIds ids;
     private final ViewChanges views;
     private final Set<String> throttledNodes = ConcurrentHashMap.newKeySet();
 
     public EventReceiver(
             String store, Journal journal, EventLog log, KeyHistories keys, Parts parts, ClusterBackend backend) {
         this.backend = backend;
-        this.views = new ViewChanges(log, id -> backend.leaving().contains(id));
+        this.ids = backend.nodeIds();
+        this.views = new ViewChanges(log, ids, id -> backend.leaving().contains(id));
         this.store = store;
         this.journal = journal;
         this.log = log;
@@ -46,7 +48,12 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     }
 
     /** The tables that the events fill. */
-    public record Parts(Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip) {}
+    public record Parts(Traces traces, HintTable hints, Comparisons comparisons, GossipNews gossip) {
+
+        public static Parts create(Journal journal, NodeIds ids) {
+            return new Parts(new Traces(ids), new HintTable(ids), new Comparisons(ids), new GossipNews(journal, ids));
+        }
+    }
 
     @Override
     public void accept(NodeEvent event) {
@@ -80,12 +87,10 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         boolean isWatched = keys.isWatched(done.key());
         // Replicas report only requests for watched keys, and only if the request has reached them.
         var unused = traces.add(done, replica -> isWatched && backend.reaches(done.node(), replica))
-                .thenAccept(trace -> {
-                    if (isWatched) {
-                        journal.append("trace", trace);
-                        log.add(trace);
-                    }
-                });
+                .thenAccept(shown -> shown.filter(_ -> isWatched).ifPresent(trace -> {
+                    journal.append("trace", trace);
+                    log.add(trace);
+                }));
     }
 
     private void onRecordChanged(NodeEvent.RecordChanged changed) {
@@ -104,8 +109,8 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         boolean isTransient = backend.reaches(stored.node(), stored.target());
         hints.onHintStored(stored, isTransient);
         if (!isTransient && keys.isWatched(stored.key())) {
-            String holder = NodeIds.format(stored.node());
-            String target = NodeIds.format(stored.target());
+            String holder = ids.format(stored.node());
+            String target = ids.format(stored.target());
             log.add(
                     Kind.REPAIR,
                     holder + " stores a hint of " + stored.key() + " for " + target,
@@ -121,8 +126,8 @@ public final class EventReceiver implements Consumer<NodeEvent> {
             return;
         }
         if (hints.onHintDelivered(delivered) && keys.isWatched(delivered.key())) {
-            String holder = NodeIds.format(delivered.node());
-            String target = NodeIds.format(delivered.target());
+            String holder = ids.format(delivered.node());
+            String target = ids.format(delivered.target());
             journal.append(
                     "handoff",
                     new Delivered(
@@ -151,7 +156,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
     }
 
     private void onOtherEvent(NodeEvent event) {
-        String node = NodeIds.format(event.node());
+        String node = ids.format(event.node());
         if (event instanceof NodeEvent.RecoveryChanged recovery && recovery.partitionsLeft() == 0) {
             log.add(Kind.REPAIR, node + " has copied all its partitions", List.of(node));
         } else if (event instanceof NodeEvent.TombstoneRemoved removed && keys.isWatched(removed.key())) {
@@ -159,7 +164,7 @@ public final class EventReceiver implements Consumer<NodeEvent> {
         } else if (event instanceof NodeEvent.HintRefused refused
                 && store.equals(refused.store())
                 && keys.isWatched(refused.key())) {
-            String target = NodeIds.format(refused.target());
+            String target = ids.format(refused.target());
             log.add(
                     Kind.REPAIR,
                     node + " could not deliver its hint of " + refused.key() + " to " + target + ", and will retry: "

@@ -41,29 +41,28 @@ public final class GossipNews {
     record Informed(String node, String by, long at) {}
 
     private final Journal journal;
+    private final NodeIds ids;
     private final Deque<Talk> kept = new ArrayDeque<>();
     private final List<Talk> round = new ArrayList<>();
     private final Map<String, Informed> informed = new TreeMap<>();
     /** The highest step number seen so far; 0 before the first. */
     private long latestStep;
 
-    public GossipNews(Journal journal) {
+    GossipNews(Journal journal, NodeIds ids) {
+        this.ids = ids;
         this.journal = journal;
     }
 
     void add(NodeEvent.GossipRound event) {
         add(new Talk(
-                NodeIds.format(event.node()),
-                NodeIds.format(event.to()),
-                event.at().toEpochMilli(),
-                event.changed()));
+                ids.format(event.node()), ids.format(event.to()), event.at().toEpochMilli(), event.changed()));
     }
 
     /** Records that a node has learned a step. The node that told it must know the step too. */
     synchronized void add(NodeEvent.ClusterChanged event) {
         Informed learner = new Informed(
-                NodeIds.format(event.node()),
-                NodeIds.format(event.learnedFrom()),
+                ids.format(event.node()),
+                ids.format(event.learnedFrom()),
                 event.at().toEpochMilli());
         if (advanceTo(event.number())) {
             informed.put(learner.node(), learner);

@@ -28,7 +28,12 @@ public final class HintTable {
     /** The hints that are not shown because their target is reachable. Kept so that their delivery is hidden too. */
     private final Set<Place> transientHints = new LinkedHashSet<>();
 
+    private final NodeIds ids;
     private Runnable listener = () -> {};
+
+    HintTable(NodeIds ids) {
+        this.ids = ids;
+    }
 
     /** Sets the listener that is called after each change; it must not block. */
     synchronized void whenChanged(Runnable listener) {
@@ -42,7 +47,7 @@ public final class HintTable {
      *     responded yet, even if it is only slow. Such a hint is delivered almost at once, and is not shown
      */
     synchronized void onHintStored(NodeEvent.HintStored event, boolean isTransient) {
-        Place place = new Place(NodeIds.format(event.node()), NodeIds.format(event.target()), event.key());
+        Place place = new Place(ids.format(event.node()), ids.format(event.target()), event.key());
         if (isTransient) {
             transientHints.add(place);
             if (transientHints.size() > KEPT_MAX) {
@@ -61,8 +66,8 @@ public final class HintTable {
 
     /** Removes a delivered hint. Returns whether the delivery should be shown. */
     synchronized boolean onHintDelivered(NodeEvent.HintDelivered event) {
-        String target = NodeIds.format(event.target());
-        Place place = new Place(NodeIds.format(event.node()), target, event.key());
+        String target = ids.format(event.target());
+        Place place = new Place(ids.format(event.node()), target, event.key());
         if (transientHints.remove(place)) {
             return false;
         }

@@ -3,6 +3,8 @@ package io.dynamo.dashboard.model;
 import io.dynamo.api.Context;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
+import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.backend.ShownRead;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -35,12 +37,24 @@ public final class KeyHistories {
      * @param holdings the versions that each node stores
      */
     public record View(
-            String key, List<Version> versions, List<String> heads, Map<String, KeyHistory.Holding> holdings) {}
+            String key, List<Version> versions, List<String> heads, Map<String, KeyHistory.Holding> holdings) {
+
+        /** Returns a copy whose mergeable versions show their part of what a read has returned. */
+        public View within(ShownRead read) {
+            return new View(
+                    key, versions.stream().map(version -> version.within(read)).toList(), heads, holdings);
+        }
+
+        public boolean hasValue() {
+            return versions.stream().anyMatch(version -> version.text() != null);
+        }
+    }
 
     /** The memory limit of all histories together, in characters of at most two bytes. */
     static final long CHARS_MAX = 2_000_000;
 
     private final Journal journal;
+    private final NodeIds ids;
     private final int keysMax;
     private final boolean keepsOldValues;
     private final InstantSource clock;
@@ -50,7 +64,13 @@ public final class KeyHistories {
 
     /** Keeps at most {@code keysMax} histories, which is the number of keys that the nodes can watch. */
     public KeyHistories(
-            Journal journal, Function<byte[], String> text, int keysMax, boolean keepsOldValues, InstantSource clock) {
+            Journal journal,
+            NodeIds ids,
+            Function<byte[], String> text,
+            int keysMax,
+            boolean keepsOldValues,
+            InstantSource clock) {
+        this.ids = ids;
         this.keepsOldValues = keepsOldValues;
         this.clock = clock;
         this.keysMax = keysMax;
@@ -59,7 +79,7 @@ public final class KeyHistories {
     }
 
     private KeyHistory historyOf(String key) {
-        return keys.computeIfAbsent(key, ignored -> new KeyHistory(valueToText));
+        return keys.computeIfAbsent(key, ignored -> new KeyHistory(ids, valueToText));
     }
 
     /** Records what a node stores for a key, and publishes the change. */
@@ -175,14 +195,14 @@ public final class KeyHistories {
                 .map(history -> new View(key, history.versions(), history.heads(), history.holdings()));
     }
 
-    synchronized boolean isWatched(String key) {
+    public synchronized boolean isWatched(String key) {
         return keys.containsKey(key);
     }
 
     /** Starts to record the events of a key. Evicts the least recently used key, as {@link WatchedKeys} does. */
     public synchronized void watch(String key) {
         KeyHistory known = keys.remove(key);
-        keys.put(key, known == null ? new KeyHistory(valueToText) : known);
+        keys.put(key, known == null ? new KeyHistory(ids, valueToText) : known);
         if (keys.size() > keysMax) {
             String oldest = keys.keySet().iterator().next();
             keys.remove(oldest);

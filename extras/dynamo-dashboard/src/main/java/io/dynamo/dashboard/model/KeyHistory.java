@@ -1,10 +1,12 @@
 package io.dynamo.dashboard.model;
 
+import com.google.protobuf.ByteString;
 import io.dynamo.api.Context;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.LocalRecord.ClockEntry;
 import io.dynamo.api.inspect.LocalRecord.LocalVersion;
 import io.dynamo.dashboard.backend.NodeIds;
+import io.dynamo.dashboard.backend.ShownRead;
 import io.dynamo.dashboard.backend.ShownValues;
 import io.dynamo.dashboard.model.Version.Absence;
 import io.dynamo.dashboard.model.Version.Content;
@@ -70,6 +72,7 @@ public final class KeyHistory {
             String context,
             CompletableFuture<Version> version) {}
 
+    private final NodeIds ids;
     private final Function<byte[], String> valueToText;
     private final Map<String, Version> versions = new LinkedHashMap<>();
     private final Map<String, LocalRecord> records = new TreeMap<>();
@@ -78,7 +81,8 @@ public final class KeyHistory {
     private final Map<String, List<String>> actorsByNode = new TreeMap<>();
     private int lastVersionNumber;
 
-    KeyHistory(Function<byte[], String> text) {
+    KeyHistory(NodeIds ids, Function<byte[], String> text) {
+        this.ids = ids;
         this.valueToText = text;
     }
 
@@ -179,7 +183,11 @@ public final class KeyHistory {
         }
         return expiresAt != null && expiresAt <= nowMillis
                 ? Content.absent(Absence.EXPIRED)
-                : new Content(head.text(), /* absence= */ null, expiresAt);
+                : new Content(
+                        head.text(),
+                        /* absence= */ null,
+                        expiresAt,
+                        head.content().mergeable());
     }
 
     /**
@@ -213,9 +221,11 @@ public final class KeyHistory {
     /** Estimates the memory of the versions and contexts, in characters. */
     long estimatedChars() {
         return versions.values().stream()
-                        .mapToLong(version ->
-                                ITEM_CHARS * (1L + version.ancestry().seen().size())
-                                        + Objects.toString(version.text(), "").length())
+                        .mapToLong(version -> ITEM_CHARS
+                                        * (1L + version.ancestry().seen().size())
+                                + Objects.toString(version.text(), "").length()
+                                + Objects.requireNonNullElse(version.content().mergeable(), ByteString.EMPTY)
+                                        .size())
                         .sum()
                 + dotsByContext.keySet().stream()
                         .mapToLong(context -> ITEM_CHARS + (long) context.length())
@@ -244,10 +254,14 @@ public final class KeyHistory {
 
     private Content content(LocalVersion version) {
         Optional<Long> expiresAt = version.expiresAt().map(Instant::toEpochMilli);
-        return version.value()
-                .map(valueToText)
-                .or(() -> version.withheldBytes().map(ShownValues::size))
-                .map(text -> new Content(text, /* absence= */ null, expiresAt.orElse(null)))
+        Optional<ByteString> mergeable =
+                version.value().filter(ShownRead::isMergeable).map(ByteString::copyFrom);
+        return mergeable
+                .map(ByteString::size)
+                .or(version::withheldBytes)
+                .map(ShownValues::size)
+                .or(() -> version.value().map(valueToText))
+                .map(text -> new Content(text, /* absence= */ null, expiresAt.orElse(null), mergeable.orElse(null)))
                 .orElseGet(() -> Content.absent(
                         version.isOverruled()
                                 ? Absence.OVERRULED
@@ -297,7 +311,7 @@ public final class KeyHistory {
     CompletableFuture<Version> recordWrite(
             String coordinator, @Nullable String value, String requestContext, String responseContext) {
         Write write = new Write(
-                NodeIds.format(coordinator),
+                ids.format(coordinator),
                 value,
                 requestContext.equals(Context.none().toToken()) ? List.of() : dotsByContext.get(requestContext),
                 responseContext,
@@ -343,7 +357,7 @@ public final class KeyHistory {
 
     /** Converts a clock entry for the page. A node has a new actor after each restart; these are numbered from 1. */
     private Version.Entry toPageEntry(ClockEntry entry) {
-        String node = NodeIds.format(entry.node());
+        String node = ids.format(entry.node());
         List<String> known = actorsByNode.computeIfAbsent(node, ignored -> new ArrayList<>());
         if (!known.contains(entry.actor())) {
             known.add(entry.actor());
@@ -397,7 +411,7 @@ public final class KeyHistory {
                     .filter(target -> !hasSeenAll(target, dots))
                     .toList();
             if (record.hintFor().isEmpty() || !targets.isEmpty()) {
-                holdings.put(NodeIds.format(node), new Holding(dots, old, NodeIds.format(targets)));
+                holdings.put(ids.format(node), new Holding(dots, old, ids.format(targets)));
             }
         });
         return holdings;

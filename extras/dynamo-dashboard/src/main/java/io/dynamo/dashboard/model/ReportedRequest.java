@@ -3,6 +3,7 @@ package io.dynamo.dashboard.model;
 import io.dynamo.api.Trace.Message;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.RequestServed;
+import io.dynamo.dashboard.backend.NodeIds;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,8 @@ record ReportedRequest(
     }
 
     /** Returns the trace as far as it is known now. */
-    RequestTrace trace() {
-        return RequestTrace.of(id, done, messages());
+    RequestTrace trace(NodeIds ids) {
+        return RequestTrace.of(id, done, messages(), ids);
     }
 
     private List<Message> messages() {

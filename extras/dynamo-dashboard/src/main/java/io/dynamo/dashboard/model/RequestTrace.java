@@ -58,14 +58,14 @@ public record RequestTrace(
             List<String> hintFor,
             List<String> versions,
             boolean lost) {
-        static Step of(Message message, List<String> hintFor) {
+        static Step of(Message message, List<String> hintFor, NodeIds ids) {
             return new Step(
                     micros(message.at()),
                     micros(message.took()),
-                    NodeIds.format(message.from()),
-                    NodeIds.format(message.to()),
+                    ids.format(message.from()),
+                    ids.format(message.to()),
                     message.kind().name().toLowerCase(Locale.ROOT),
-                    NodeIds.format(hintFor),
+                    ids.format(hintFor),
                     message.versions(),
                     message.lost());
         }
@@ -87,20 +87,20 @@ public record RequestTrace(
 
             @Nullable String hintFor) {}
 
-    static RequestTrace of(long id, NodeEvent.RequestDone done, List<Message> messages) {
+    static RequestTrace of(long id, NodeEvent.RequestDone done, List<Message> messages, NodeIds ids) {
         Trace trace = done.trace();
         return new RequestTrace(
                 id,
                 done.operation().name().toLowerCase(Locale.ROOT),
                 done.key(),
-                NodeIds.format(done.node()),
+                ids.format(done.node()),
                 done.ok(),
                 done.problem(),
-                NodeIds.format(trace.coordinator()),
-                NodeIds.format(trace.preferenceList()),
+                ids.format(trace.coordinator()),
+                ids.format(trace.preferenceList()),
                 trace.n(),
                 trace.required(),
-                steps(messages),
+                steps(messages, ids),
                 micros(trace.quorumAt()),
                 micros(trace.doneAt()),
                 done.at().toEpochMilli());
@@ -110,7 +110,7 @@ public record RequestTrace(
      * Converts the messages. A write to a fallback node is a hint for every primary that had not responded yet, even if
      * it was only slow. Primaries that acknowledged later are removed from the hint, unless that would leave none.
      */
-    private static List<Step> steps(List<Message> messages) {
+    private static List<Step> steps(List<Message> messages, NodeIds ids) {
         List<String> acknowledged = messages.stream()
                 .filter(message -> message.kind() == Kind.ACK
                         && !message.lost()
@@ -122,7 +122,7 @@ public record RequestTrace(
                     List<String> needed = message.hintFor().stream()
                             .filter(target -> !acknowledged.contains(target))
                             .toList();
-                    return Step.of(message, needed.isEmpty() ? message.hintFor() : needed);
+                    return Step.of(message, needed.isEmpty() ? message.hintFor() : needed, ids);
                 })
                 .toList();
     }

@@ -25,7 +25,7 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
     public record Pair(String a, String b, List<Integer> partitions) {}
 
     /** Compares the replicas pairwise. {@code roots} has the Merkle roots of each member that has answered. */
-    public static RingComparison of(List<String> members, Map<String, List<Root>> roots) {
+    public static RingComparison of(List<String> members, Map<String, List<Root>> roots, NodeIds ids) {
         Map<Integer, SortedMap<String, String>> hashesByPartition = new TreeMap<>();
         roots.forEach((node, nodeRoots) -> nodeRoots.forEach(root -> hashesByPartition
                 .computeIfAbsent(root.partition(), any -> new TreeMap<>())
@@ -37,7 +37,7 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
                 replicas.forEach((a, hash) -> replicas.tailMap(a).forEach((b, other) -> {
                     if (!hash.equals(other)) {
                         differing.add(partition);
-                        pairs.computeIfAbsent(NodeIds.format(List.of(a, b)), any -> new ArrayList<>())
+                        pairs.computeIfAbsent(ids.format(List.of(a, b)), any -> new ArrayList<>())
                                 .add(partition);
                     }
                 })));
@@ -48,7 +48,6 @@ public record RingComparison(int compared, List<Integer> differing, List<Pair> p
                         .map(pair ->
                                 new Pair(pair.getKey().get(0), pair.getKey().get(1), pair.getValue()))
                         .toList(),
-                NodeIds.format(
-                        members.stream().filter(id -> !roots.containsKey(id)).toList()));
+                ids.format(members.stream().filter(id -> !roots.containsKey(id)).toList()));
     }
 }

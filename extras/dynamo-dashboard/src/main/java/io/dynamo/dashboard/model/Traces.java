@@ -6,6 +6,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.RequestServed;
+import io.dynamo.dashboard.backend.NodeIds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +32,12 @@ public final class Traces {
     /** How long a trace waits for the reports of slow replicas after the coordinator's report. */
     private static final long LATE_MILLIS_MAX = 600;
 
+    /** How long the report of a hidden request is awaited. It may have been dropped, or the request not have arrived. */
+    private static final long HIDDEN_SECONDS_MAX = 5;
+
     /** A request of the dashboard that is under way. */
-    public record Expected(Operation operation, String node, String key, CompletableFuture<RequestTrace> trace) {
+    public record Expected(
+            Operation operation, String node, String key, boolean isHidden, CompletableFuture<RequestTrace> trace) {
         private boolean matches(RequestDone done) {
             return operation == done.operation() && node.equals(done.node()) && key.equals(done.key());
         }
@@ -51,11 +56,26 @@ public final class Traces {
     private final Map<Call, CompletableFuture<RequestServed>> served = new LinkedHashMap<>();
     private final Map<WriteId, Write> writes = new LinkedHashMap<>();
     private final List<Expected> expected = new ArrayList<>();
+    private final NodeIds ids;
     private long lastTraceId;
 
+    Traces(NodeIds ids) {
+        this.ids = ids;
+    }
+
     /** Announces a request of the dashboard to a node. Two equal concurrent requests may get each other's trace. */
-    public synchronized Expected expect(Operation operation, String node, String key) {
-        Expected request = new Expected(operation, node, key, new CompletableFuture<>());
+    public Expected expect(Operation operation, String node, String key) {
+        return announce(new Expected(operation, node, key, /* isHidden= */ false, new CompletableFuture<>()));
+    }
+
+    /** Announces a request of the dashboard that the page shall not list. */
+    public void hide(Operation operation, String node, String key) {
+        Expected request =
+                announce(new Expected(operation, node, key, /* isHidden= */ true, new CompletableFuture<>()));
+        var _ = request.trace().orTimeout(HIDDEN_SECONDS_MAX, TimeUnit.SECONDS).whenComplete((_, _) -> forget(request));
+    }
+
+    private synchronized Expected announce(Expected request) {
         expected.add(request);
         return request;
     }
@@ -68,17 +88,17 @@ public final class Traces {
      * Records a finished request.
      *
      * @param willReport whether a report is expected from another node
-     * @return the trace, once those nodes have reported or after a short wait
+     * @return the trace, once those nodes have reported or after a short wait; empty if it is hidden
      */
-    CompletableFuture<RequestTrace> add(RequestDone done, Predicate<String> willReport) {
+    CompletableFuture<Optional<RequestTrace>> add(RequestDone done, Predicate<String> willReport) {
         ReportedRequest reported = storeReport(done, willReport);
         Optional<Expected> announced = removeExpected(done);
         return reported.allReported()
                 .completeOnTimeout(null, LATE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .thenApply(ignored -> {
-                    RequestTrace trace = reported.trace();
+                    RequestTrace trace = reported.trace(ids);
                     announced.ifPresent(request -> request.trace().complete(trace));
-                    return trace;
+                    return announced.filter(Expected::isHidden).isPresent() ? Optional.empty() : Optional.of(trace);
                 });
     }
 
@@ -153,6 +173,6 @@ public final class Traces {
     }
 
     public synchronized Optional<RequestTrace> find(long id) {
-        return Optional.ofNullable(kept.get(id)).map(ReportedRequest::trace);
+        return Optional.ofNullable(kept.get(id)).map(reported -> reported.trace(ids));
     }
 }

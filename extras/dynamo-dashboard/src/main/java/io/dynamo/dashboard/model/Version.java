@@ -3,6 +3,8 @@ package io.dynamo.dashboard.model;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.google.protobuf.ByteString;
+import io.dynamo.dashboard.backend.ShownRead;
 import io.dynamo.dashboard.http.JsonText;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -43,7 +45,9 @@ public record Version(
         /** It is no longer a current version. */
         REPLACED,
         /** A concurrent version wins in a last-write-wins store. */
-        OVERRULED
+        OVERRULED,
+        /** A read returns no part of it. */
+        HIDDEN
     }
 
     /**
@@ -51,14 +55,16 @@ public record Version(
      *
      * @param text the value as it is stored; null if it is absent, or left out of an event
      * @param expiresAt in milliseconds since 1970; null if there is no value, or it never expires
+     * @param mergeable the bytes of a document or claim. Its text is only their size, because a read may hide content
      */
     public record Content(
             @Nullable String text,
             @Nullable Absence absence,
-            @Nullable Long expiresAt) {
+            @Nullable Long expiresAt,
+            @Nullable ByteString mergeable) {
 
         static Content absent(Absence reason) {
-            return new Content(/* text= */ null, reason, /* expiresAt= */ null);
+            return new Content(/* text= */ null, reason, /* expiresAt= */ null, /* mergeable= */ null);
         }
     }
 
@@ -149,7 +155,19 @@ public record Version(
     }
 
     Version withoutText() {
-        return withContent(new Content(/* text= */ null, content.absence(), content.expiresAt()));
+        return withContent(
+                new Content(/* text= */ null, content.absence(), /* expiresAt= */ null, /* mergeable= */ null));
+    }
+
+    /** Shows a mergeable value as its part of a read's result. A claim has its own expiry, which is in its text. */
+    Version within(ShownRead read) {
+        ByteString stored = content.mergeable();
+        Long expiresAt = read.isClaim() ? null : content.expiresAt();
+        return stored == null
+                ? this
+                : withContent(read.partOf(stored.toByteArray())
+                        .map(text -> new Content(text, /* absence= */ null, expiresAt, /* mergeable= */ null))
+                        .orElse(Content.absent(Absence.HIDDEN)));
     }
 
     /** Returns a copy whose writer has seen the given writes too, and no others. */

@@ -27,16 +27,18 @@ final class ViewChanges {
     private record Change(String node, String member, boolean isUp) {}
 
     private final EventLog log;
+    private final NodeIds ids;
     private final Predicate<String> isLeaving;
     private final Executor delayedExecutor;
     private final List<Change> changes = new ArrayList<>();
 
     /** Ignores members that are leaving or have left, because they are expected to become unresponsive. */
-    ViewChanges(EventLog log, Predicate<String> isLeaving) {
-        this(log, isLeaving, CompletableFuture.delayedExecutor(BATCH_MILLIS, TimeUnit.MILLISECONDS));
+    ViewChanges(EventLog log, NodeIds ids, Predicate<String> isLeaving) {
+        this(log, ids, isLeaving, CompletableFuture.delayedExecutor(BATCH_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    ViewChanges(EventLog log, Predicate<String> isLeaving, Executor later) {
+    ViewChanges(EventLog log, NodeIds ids, Predicate<String> isLeaving, Executor later) {
+        this.ids = ids;
         this.isLeaving = isLeaving;
         this.log = log;
         this.delayedExecutor = later;
@@ -49,8 +51,7 @@ final class ViewChanges {
         if (changes.isEmpty()) {
             delayedExecutor.execute(this::flush);
         }
-        Change change =
-                new Change(NodeIds.format(event.node()), NodeIds.format(event.member()), event.to() == State.UP);
+        Change change = new Change(ids.format(event.node()), ids.format(event.member()), event.to() == State.UP);
         if (!changes.contains(change)) {
             changes.add(change);
         }

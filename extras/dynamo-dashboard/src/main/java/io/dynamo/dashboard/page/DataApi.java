@@ -6,7 +6,6 @@ import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
-import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.Failures;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
@@ -125,8 +124,9 @@ public final class DataApi {
         Optional<RequestTrace> trace = done.trace();
         return new Read(
                 key,
-                trace.map(RequestTrace::coordinator).orElseGet(() -> NodeIds.format(entry)),
-                NodeIds.format(place.preferenceList().subList(0, place.n())),
+                trace.map(RequestTrace::coordinator)
+                        .orElseGet(() -> backend.nodeIds().format(entry)),
+                backend.nodeIds().format(place.preferenceList().subList(0, place.n())),
                 trace.map(RequestTrace::replicas).orElse(List.of()),
                 ring.config().r(),
                 siblings,
@@ -176,8 +176,8 @@ public final class DataApi {
         return backend.node(id).orElseThrow(() -> notRunning(id));
     }
 
-    public static ProblemException notRunning(String id) {
-        return Problem.of(503, "Node not running", "node " + NodeIds.format(id) + " is down")
+    public ProblemException notRunning(String id) {
+        return Problem.of(503, "Node not running", "node " + backend.nodeIds().format(id) + " is down")
                 .exception();
     }
 

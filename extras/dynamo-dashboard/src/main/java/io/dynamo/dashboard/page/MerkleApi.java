@@ -4,7 +4,6 @@ import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Root;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
-import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
@@ -105,7 +104,7 @@ final class MerkleApi {
                     return null;
                 })
                 .join();
-        return RingComparison.of(members, Map.copyOf(roots));
+        return RingComparison.of(members, Map.copyOf(roots), backend.nodeIds());
     }
 
     /** Requests the Merkle roots. A closed node throws synchronously, which this turns into a failed future. */
@@ -129,8 +128,8 @@ final class MerkleApi {
 
     private Pair comparePair(String a, String b, Map<String, KeyHistory.Holding> holdings) {
         boolean bothRun = backend.node(a).isPresent() && backend.node(b).isPresent();
-        String one = NodeIds.format(a);
-        String other = NodeIds.format(b);
+        String one = backend.nodeIds().format(a);
+        String other = backend.nodeIds().format(b);
         return new Pair(one, other, bothRun ? versions(holdings.get(one)).equals(versions(holdings.get(other))) : null);
     }
 

@@ -5,7 +5,6 @@ import io.dynamo.api.admin.ClusterAdmin.Move;
 import io.dynamo.api.inspect.NodeInspector.PlacedKey;
 import io.dynamo.api.inspect.NodeInspector.Placement;
 import io.dynamo.dashboard.backend.ClusterBackend;
-import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
@@ -13,7 +12,6 @@ import io.dynamo.dashboard.model.ClusterOverview.Config;
 import io.dynamo.dashboard.model.ClusterWatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -61,16 +59,16 @@ public final class RingApi {
     Object ring(HttpCall call) {
         ClusterWatch.Layout layout = watch.fetchLayout().orElseThrow(ClusterBackend::noNodeRunning);
         Placement placement = layout.placement();
-        List<String> owners = NodeIds.format(placement.owners());
+        List<String> owners = backend.nodeIds().format(placement.owners());
         List<String> next = ownersAfter(owners, layout.members().moves());
-        return new RingView(placement.partitions(), NodeIds.format(placement.members()), owners, next);
+        return new RingView(placement.partitions(), backend.nodeIds().format(placement.members()), owners, next);
     }
 
     /** {@code GET /api/ring/key/{key}}. */
     Object key(HttpCall call) {
         String key = Input.key(call);
         PlacedKey place = place(key);
-        List<String> list = NodeIds.format(place.preferenceList());
+        List<String> list = backend.nodeIds().format(place.preferenceList());
         return new Place(
                 key, place.position(), ringFraction(place), place.partition(), list, list.subList(0, place.n()));
     }
@@ -86,10 +84,10 @@ public final class RingApi {
     }
 
     /** Returns the owner of each partition after these moves. */
-    public static List<String> ownersAfter(List<String> owners, List<Move> moves) {
+    public List<String> ownersAfter(List<String> owners, List<Move> moves) {
         List<String> next = new ArrayList<>(owners);
-        moves.forEach(
-                move -> next.set(move.partition(), NodeIds.format(move.to().get(0))));
+        moves.forEach(move ->
+                next.set(move.partition(), backend.nodeIds().format(move.to().get(0))));
         return next;
     }
 
@@ -116,10 +114,10 @@ public final class RingApi {
         return watch.config();
     }
 
-    /** Returns the cluster's spelling of a node id, ignoring case; empty if there is no such node. */
+    /** Returns the cluster's spelling of a node id, which may be in that of the page; empty if there is no such node. */
     public Optional<String> findNodeId(String id) {
         return backend.ids().stream()
-                .filter(one -> one.toLowerCase(Locale.ROOT).equals(id.toLowerCase(Locale.ROOT)))
+                .filter(one -> one.equals(id) || backend.nodeIds().format(one).equals(id))
                 .findFirst();
     }
 
@@ -131,6 +129,6 @@ public final class RingApi {
     }
 
     public String knownIds() {
-        return String.join(", ", NodeIds.format(backend.ids()));
+        return String.join(", ", backend.nodeIds().format(backend.ids()));
     }
 }

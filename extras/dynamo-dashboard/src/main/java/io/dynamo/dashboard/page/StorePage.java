@@ -1,18 +1,15 @@
 package io.dynamo.dashboard.page;
 
 import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.InspectedCluster;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.PageFiles;
 import io.dynamo.dashboard.http.Routes;
 import io.dynamo.dashboard.model.ClusterWatch;
-import io.dynamo.dashboard.model.Comparisons;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventReceiver;
-import io.dynamo.dashboard.model.GossipNews;
-import io.dynamo.dashboard.model.HintTable;
 import io.dynamo.dashboard.model.Journal;
 import io.dynamo.dashboard.model.KeyHistories;
-import io.dynamo.dashboard.model.Traces;
 import java.time.Clock;
 import java.util.function.Function;
 
@@ -41,12 +38,12 @@ public final class StorePage implements AutoCloseable {
         EventLog log = new EventLog(journal);
         KeyHistories histories = new KeyHistories(
                 journal,
+                backend.nodeIds(),
                 text,
                 backend.watchedMax(),
                 /* keepsOldValues= */ backend.description().isDemo(),
                 Clock.systemUTC());
-        EventReceiver.Parts events =
-                new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
+        EventReceiver.Parts events = EventReceiver.Parts.create(journal, backend.nodeIds());
         ClusterWatch watch = new ClusterWatch(backend, journal, events, store);
         RingApi ring = new RingApi(backend, watch, store);
         InsightApi insight = new InsightApi(watch, log, histories, events);
@@ -63,7 +60,11 @@ public final class StorePage implements AutoCloseable {
         addJsonRoute("/api/ring/key/{key}", ring::key);
         addJsonRoute("/api/data", data::keys);
         addJsonRoute("/api/data/{key}", data::get);
-        addJsonRoute("/api/versions/{key}", insight::versions);
+        addJsonRoute(
+                "/api/versions/{key}",
+                backend instanceof InspectedCluster real
+                        ? new ResultApi(real, histories, events.traces(), data)::versions
+                        : insight::versions);
         addJsonRoute("/api/merkle", merkle::compare);
         addJsonRoute("/api/gossip", insight::gossip);
         addJsonRoute("/api/events", insight::events);

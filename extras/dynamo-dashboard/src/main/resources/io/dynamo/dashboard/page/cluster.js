@@ -2,14 +2,17 @@
 // The page's model of the cluster, and its client for the HTTP API. It loads the state once, keeps it current from
 // the server's event stream, and notifies its listeners. A "story" is a request or a data transfer prepared for replay.
 // A "turn" is a position on the ring, from 0 to 1. A "dot" is the unique id of a version, and its "name" is v1, v2, ….
+import { TOKEN_REFUSED, WITHOUT_PROMPT } from "./access.js";
 import { JsonText, stringify } from "./json-text.js";
 import { and, handoffStory, withResponse, storyOf, repairStory } from "./requests.js";
+import { SettingChanges } from "./settings.js";
 
 const KEYS_MAX = 60; // details are cached for this many opened keys, and as many keys of other clients
 const LINES_MAX = 400; // the number of log lines that are kept
 const RETRY = 1000; // milliseconds before reconnecting after the server has rejected the stream
 const POLL = 150; // milliseconds before reconnecting when the server cannot keep the stream open
 const GRACE = 1000; // milliseconds for which a healthy replica's lag behind background writes is not shown
+const WAIT_MAX = 86_400_000; // milliseconds; a much longer timer would overflow
 const SPOTS = 1000; // the number of positions on the drawn ring at which keys can be distinguished
 
 /** @typedef {{node: string, from?: number, counter: number, incarnation?: number}} Entry in a vector clock */
@@ -25,6 +28,7 @@ export class Refused extends Error {
 
 /** Called for each request that the user has caused, so that the Code tab can list it. */
 let onAction = (_) => {};
+let onTokenRefused = () => {};
 
 function callApi(method, path, body, isAction = method !== "GET") {
   const answer = fetchAnswer(method, path, body);
@@ -35,9 +39,13 @@ function callApi(method, path, body, isAction = method !== "GET") {
 async function fetchAnswer(method, path, body) {
   let response;
   try {
-    response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : stringify(body), headers: body === undefined ? {} : { "Content-Type": "application/json" } });
+    response = await fetch(`api/${path}`, { method, body: body === undefined ? undefined : stringify(body), headers: { ...WITHOUT_PROMPT, ...(body !== undefined && { "Content-Type": "application/json" }) } });
   } catch {
     throw new Refused({ status: 0, detail: "The dashboard does not respond." });
+  }
+  if (response.status === 401) {
+    onTokenRefused();
+    throw new Refused({ status: 401, title: "Refused", detail: TOKEN_REFUSED });
   }
   // The response may not be JSON if it comes from a proxy, or if the path is malformed.
   const answer = await response.json().catch(() => { throw new Refused({ status: 0, detail: `The response, with status ${response.status}, cannot be read.` }); });
@@ -48,6 +56,8 @@ async function fetchAnswer(method, path, body) {
 /** Treats a 404 as a result, because a read that finds no value also returns a context. */
 const acceptNotFound = (e) => (e.problem?.status === 404 ? e.problem : Promise.reject(e));
 
+const ignoreRefusal = (e) => (e instanceof Refused ? undefined : Promise.reject(e));
+
 /** Encodes a key as a URL path segment. Browsers would resolve `.` and `..`, so these get a tilde in front. */
 const path = (key) => encodeURIComponent(key.replace(/^~*\.\.?$/, "~$&"));
 export const fromPath = (segment) => decodeURIComponent(segment).replace(/^~(~*\.\.?)$/, "$1");
@@ -56,6 +66,8 @@ export class Cluster {
   constructor() {
     this.listeners = new Set();
     onAction = (call) => this.emit({ type: "action", call });
+    onTokenRefused = () => this.logOut();
+    this.isLoggedOut = false;
     /** The sequence number of the last server event that the cluster state reflects. */
     this.stateEvent = 0;
     this.ringReload = Promise.resolve();
@@ -67,6 +79,7 @@ export class Cluster {
     /** The latest cluster change. `change` is "" unless one is running, and `told` lists the nodes that know it. */
     this.members = { number: -1, phase: "", change: "", next: "", news: "", told: [] };
     this.config = { n: 3, r: 2, w: 2 };
+    this.settings = new SettingChanges((change) => this.change("POST", "cluster/config", change));
     /** Whether this is the example, which can change the cluster. The dashboard of a real cluster is read-only. */
     this.isDemo = false;
     this.faults = []; // the links that are cut, slow or lossy
@@ -79,7 +92,8 @@ export class Cluster {
     this.places = new Map();
     /** @type {Map<string, Version[]>} */
     this.versions = new Map();
-    this.loadingValues = new Set(); // the keys whose values are being fetched
+    /** In a real cluster, the open key and what a read of it returns. It is read again when it changes. */
+    this.reading = { key: "", result: undefined, isRunning: false, isOutdated: false, timer: 0, withdrawals: 0 };
     this.details = new Map(); // by key: the dots of its current versions (`heads`), and each node's `holdings`
     this.events = []; // the log lines, newest first
     this.talks = []; // the messages of the latest gossip round
@@ -121,6 +135,15 @@ export class Cluster {
   reload() {
     for (const known of [this.versions, this.details, this.places, this.handledTraceIds]) known.clear();
     return this.load();
+  }
+
+  /** Discards all keys and values, because the server no longer accepts the token. */
+  logOut() {
+    this.isLoggedOut = true;
+    for (const known of [this.versions, this.details, this.keys]) known.clear();
+    this.events = [];
+    this.withdraw(this.reading.key);
+    this.emit({ type: "change" });
   }
 
   /** Lists the keys. A failure gives an empty list, so that a broken cluster can still be shown. */
@@ -170,14 +193,18 @@ export class Cluster {
       this.reload().then(() => { this.openStream(); this.emit({ type: "reload" }); }, () => setTimeout(() => this.openStream(), RETRY));
     });
     // The browser reconnects by itself, except after an error response, for example from a proxy.
-    stream.addEventListener("error", () => { if (stream.readyState === EventSource.CLOSED) setTimeout(() => this.openStream(), RETRY); });
+    stream.addEventListener("error", async () => {
+      if (stream.readyState !== EventSource.CLOSED) return;
+      await callApi("GET", "cluster").catch(ignoreRefusal); // a stream does not reveal the status of its response
+      if (!this.isLoggedOut) setTimeout(() => this.openStream(), RETRY);
+    });
   }
 
   get secondsSinceLastMessage() { return Math.floor((performance.now() - (this.lastMessageAt ?? performance.now())) / 1000); }
 
   handleEvent({ number, type, data }) {
     if (type === "cluster") this.applyState(data, number);
-    if (type === "key") { this.applyKeyDetails(data); this.loadMissingValues(data.key); }
+    if (type === "key") { this.applyKeyDetails(data); if (data.key === this.reading.key) this.readAgain(); }
     if (type === "log") { this.events.unshift(data); this.events.length = Math.min(this.events.length, LINES_MAX); }
     if (type === "workload" && data.revision >= this.workload.revision) this.workload = data;
     if (type === "keys") this.applyBackgroundWrites(data);
@@ -223,6 +250,7 @@ export class Cluster {
 
   /** Loads a key's preference list, and the versions that the nodes hold. */
   async open(key) {
+    if (!this.isDemo) Object.assign(this.reading, { key, result: undefined });
     if (!this.places.has(key)) await this.locate(key);
     // In the example, read the key only if a current version is unknown here (events describe only new versions), or
     const heads = this.details.get(key)?.heads;
@@ -244,46 +272,59 @@ export class Cluster {
 
   /** Reads the key, which makes the server watch it, and then fetches its version history. */
   async refresh(key) {
-    for (const url of [`data/${path(key)}`, `versions/${path(key)}`]) {
-      try {
-        const before = this.details.get(key);
-        const answer = await this.trackOwnRequest(callApi("GET", url));
-        if (!answer.versions) continue;
-        // What the stream has delivered meanwhile may be newer than the response.
-        const isKnown = ({ id }) => this.versionsOf(key, [id]).length > 0;
-        this.applyKeyDetails(this.details.get(key) === before ? answer : { key, versions: answer.versions.filter((version) => !isKnown(version)), ...this.details.get(key) });
-        await this.loadMissingValues(key);
-      } catch (e) {
-        if (!(e instanceof Refused)) throw e;
-      }
+    await this.trackOwnRequest(callApi("GET", `data/${path(key)}`)).catch(ignoreRefusal);
+    await this.loadVersions(key);
+  }
+
+  /** Fetches a key's history. In a real cluster it comes with the values, which events leave out, and with a read. */
+  async loadVersions(key) {
+    const { reading } = this;
+    const [before, withdrawals] = [this.details.get(key), reading.withdrawals];
+    const answer = await callApi("GET", `versions/${path(key)}`).catch((e) => ignoreRefusal(e) ?? { result: { values: [], problem: e.message, validMillis: RETRY } });
+    if (this.isLoggedOut || withdrawals !== reading.withdrawals) return;
+    if (answer.versions) {
+      // What the stream has delivered meanwhile may be newer than the response.
+      const isNews = ({ id }) => this.versionsOf(key, [id]).every(({ absence }) => !this.isDemo && (!absence || absence === "HIDDEN"));
+      this.applyKeyDetails(this.details.get(key) === before ? answer : { key, versions: answer.versions.filter(isNews), ...this.details.get(key) });
     }
+    if (key !== reading.key) return;
+    reading.result = answer.result;
+    clearTimeout(reading.timer);
+    if (answer.result.validMillis !== undefined) reading.timer = setTimeout(() => this.readAgain(), Math.min(answer.result.validMillis, WAIT_MAX));
+    this.emit({ type: "change" });
+  }
+
+  /** Reads the open key again. One request runs at a time, and all changes meanwhile share the next. */
+  async readAgain() {
+    const { reading } = this;
+    reading.isOutdated = true;
+    if (reading.isRunning) return;
+    reading.isRunning = true;
+    while (reading.isOutdated && !this.isLoggedOut) {
+      reading.isOutdated = false;
+      await this.loadVersions(reading.key);
+      await new Promise((done) => setTimeout(done, POLL));
+    }
+    reading.isRunning = false;
+  }
+
+  /** Takes the values of a key off the page, and out of the responses that are on their way. */
+  withdraw(key) {
+    if (key === this.reading.key) Object.assign(this.reading, { result: undefined, withdrawals: this.reading.withdrawals + 1 });
+    this.emit({ type: "withdrawn", key });
   }
 
   applyKeyDetails({ key, versions, heads, holdings }) {
     const known = new Map((this.versions.get(key) ?? []).map((version) => [version.dot, version]));
-    const hasLostValue = versions.some(({ id, absence }) => (absence === "DELETED" || absence === "EXPIRED") && known.get(id)?.absence !== absence);
+    const hasLostValue = versions.some(({ id, absence }) => absence && absence !== "REPLACED" && absence !== "OVERRULED" && known.get(id)?.absence !== absence);
     // Stories refer to these objects, so they are updated in place: a discarded value then leaves the stories too.
     for (const version of versions) known.set(version.id, Object.assign(known.get(version.id) ?? {}, toVersion(version, known.get(version.id))));
     this.versions.set(key, [...known.values()].sort((a, b) => Number(a.name.slice(1)) - Number(b.name.slice(1))).slice(-200));
     this.details.set(key, { heads, holdings });
     if (!this.keys.has(key) && this.places.has(key)) this.keys.set(key, this.places.get(key).turn);
     if (!this.isDemo && !this.heads(key).length) this.keys.delete(key);
-    if (!this.isDemo && (hasLostValue || !heads.length)) this.emit({ type: "withdrawn", key });
+    if (!this.isDemo && (hasLostValue || !heads.length)) this.withdraw(key);
     this.evictOldKeys();
-  }
-
-  /** Fetches the values of an opened key, which the events of a real cluster leave out. One request runs per key. */
-  async loadMissingValues(key) {
-    const missing = () => this.heads(key).filter(({ value }) => value === undefined);
-    if (!this.places.has(key) || !missing().length || this.loadingValues.has(key)) return;
-    this.loadingValues.add(key);
-    const before = this.details.get(key);
-    const { versions } = await callApi("GET", `versions/${path(key)}`).catch(() => ({}));
-    // Only the text is taken, because the stream may be ahead of this response.
-    for (const version of missing()) version.value = versions?.find(({ id }) => id === version.dot)?.text;
-    if (this.versions.has(key)) this.versions.set(key, [...this.versions.get(key)]);
-    this.emit({ type: "change" });
-    setTimeout(() => { this.loadingValues.delete(key); if (this.details.get(key) !== before) this.loadMissingValues(key); }, POLL);
   }
 
   turnOf(key) { return this.places.get(key)?.turn ?? this.keys.get(key) ?? 0; }
@@ -338,25 +379,41 @@ export class Cluster {
     this.emit({ type: "foreign", trace: storyOf(trace, this.config) });
   }
 
+  /** Returns those of these versions that a request through `via`, or else the usual node, cannot read now. */
+  outOfReach(key, versions, via) {
+    const entry = via || this.preferenceListOf(key).find((id) => this.isUp(id));
+    const side = this.sides.find((ids) => ids.includes(entry)) ?? this.ids;
+    const holdings = Object.entries(this.details.get(key)?.holdings ?? {});
+    return versions.filter(({ dot }) => !holdings.some(([id, held]) => side.includes(id) && this.isUp(id) && held.versions.includes(dot)));
+  }
+
   /** Returns the context with which a write replaces these versions. Unless one is cached, it reads the key. */
-  async contextOf(key, dots) {
+  async contextOf(key, dots, via) {
     if (!dots.length) return undefined;
-    const one = dots.length === 1 && this.versionsOf(key, dots)[0]?.context;
-    if (one) return one;
+    const chosen = this.versionsOf(key, dots);
+    if (dots.length === 1 && chosen[0]?.context) return chosen[0].context;
     const spared = this.heads(key).filter(({ dot }) => !dots.includes(dot));
     const known = (this.versions.get(key) ?? []).filter((version) => !spared.includes(version)).map(({ name }) => name);
-    const { context, siblings = [] } = await this.trackOwnRequest(callApi("GET", `data/${path(key)}`)).catch(acceptNotFound);
-    if (siblings.every(({ version }) => known.includes(version))) return context;
-    throw new Refused({ title: "The key has changed meanwhile", detail: "Nothing was written: it would have replaced a version that you had not chosen." });
+    const { context, siblings = [] } = await this.trackOwnRequest(callApi("GET", `data/${path(key)}${via ? `?node=${via}` : ""}`)).catch(acceptNotFound);
+    const found = siblings.map(({ version }) => version);
+    if (!found.every((name) => known.includes(name))) {
+      throw new Refused({ title: "The key has changed meanwhile", detail: "Nothing was written: it would have replaced a version that you had not chosen." });
+    }
+    // A read does not list the tombstones that it has seen.
+    const missed = this.latest(key).filter((version) => chosen.includes(version) && (version.absence ? this.outOfReach(key, [version], via).length : !found.includes(version.name)));
+    if (!missed.length) return context;
+    throw new Refused({ title: `The read before the write missed ${and(missed.map(({ name }) => name))}`, detail: "Nothing was written: a write replaces only the versions that its writer has read." });
   }
 
   async put(key, value, dots, via) {
-    const body = { value: new JsonText(value), context: await this.contextOf(key, dots), node: via || undefined };
+    const body = { value: new JsonText(value), context: await this.contextOf(key, dots, via), node: via || undefined };
     return this.completeRequest("put", key, this.trackOwnRequest(callApi("PUT", `data/${path(key)}`, body)), via);
   }
 
   async delete(key, dots, via) {
-    const query = Object.entries({ context: await this.contextOf(key, dots), node: via }).filter(([, value]) => value);
+    // Without a context, the server would delete whatever it reads.
+    if (!dots.length) throw new Refused({ title: "There is nothing to delete", detail: "A delete removes only the versions that it replaces, and none is chosen." });
+    const query = Object.entries({ context: await this.contextOf(key, dots, via), node: via }).filter(([, value]) => value);
     return this.completeRequest("delete", key, this.trackOwnRequest(callApi("DELETE", `data/${path(key)}?${new URLSearchParams(query)}`)), via);
   }
 
@@ -488,7 +545,9 @@ export class Cluster {
   cut(from, to, cut = !this.cuts.has(this.link(from, to))) { return this.change("POST", "network", { from, to, cut }); }
   split(side) { return this.change("POST", "network", { from: side, to: this.ids.filter((id) => !side.includes(id)), cut: true }); }
   heal() { return this.change("POST", "heal"); }
-  configure(change) { return this.change("POST", "cluster/config", change); }
+  configure(change) { return this.settings.ask(this.wanted, change); }
+  /** The setting that was last asked for, until it is in effect or has failed. */
+  get wanted() { return this.settings.wanted(this.config, !!this.members.change); }
 
   /** Starts or stops the background writes. The page shows the requested state at once, and ignores reports from before the request. */
   async setWorkload(isOn, chaos) {
@@ -548,7 +607,7 @@ export class Cluster {
 
 /** Converts a version of the API. An event without its text keeps that of the `known` version. @returns {Version} */
 function toVersion({ id, name, text, absence, expiresAt, coordinator, dot, seen, parents, at, context }, known) {
-  return { dot: id, name, value: absence ? "" : text ?? (known?.absence ? undefined : known?.value), absence, expiresAt, deleted: absence === "DELETED", coordinator, write: dot, seen, parents, at, context };
+  return { dot: id, name, value: absence ? "" : text ?? (known?.absence ? undefined : known?.value), absence, expiresAt: absence || text !== undefined ? expiresAt : known?.expiresAt, deleted: absence === "DELETED", coordinator, write: dot, seen, parents, at, context };
 }
 
 export { and };

@@ -18,7 +18,16 @@ export const HOME = "A";
 export const STORE = 'store("data", Codec.utf8(), Reconciler.siblings())';
 const JOIN = ".toCompletableFuture().join()";
 
-const literal = (/** @type {string} */ text) => JSON.stringify(text);
+/** A string constant has at most 65,535 bytes, and a character takes up to three. */
+const LITERAL = /[^]{1,20000}/g;
+
+/** @param {string} text */
+function literal(text) {
+  const parts = (text.match(LITERAL) ?? [""]).map((part) => JSON.stringify(part));
+  return parts.length === 1 ? parts[0] : `String.join("", ${parts.join(", ")})`;
+}
+
+
 const idOf = (/** @type {string} */ node) => literal(node.toLowerCase());
 const quorum = (/** @type {{n: number, r: number, w: number}} */ { n, r, w }) => `new StoreQuorum("data", ${n}, ${Math.min(r, n)}, ${Math.min(w, n)})`;
 
@@ -54,7 +63,7 @@ export function createProgram(cluster) {
     const seen = given.context && context(store, key, given.context);
     if (method === "GET") return `${store}.get(${literal(key)}).siblings();`;
     if (method === "PUT") return `${store}.put(${literal(key)}, ${literal(stringify(given.value))}, ${seen || "Context.none()"});`;
-    return `${store}.delete(${literal(key)}${seen ? `, ${seen}` : ""});`;
+    return `${store}.delete(${literal(key)}, ${seen});`;
   }
 
   /** @param {string} id */

@@ -1,6 +1,7 @@
 // @ts-check
 // The page of one store: handles the user's actions and the cluster's events, and renders the selected key and tab.
 // A "story" is a request or a data transfer that the page replays in slow motion (see requests.js).
+import { TOKEN_REFUSED, dropTokenFromAddress } from "./access.js";
 import { Cluster, Refused, and } from "./cluster.js";
 import { createRing } from "./ring.js";
 import { createTrace } from "./trace.js";
@@ -80,7 +81,9 @@ const loadKey = (key) => (page.opening = attempt(async () => {
 
 /** Shows the key's primaries in the headline. `render` updates it if they change while it is still shown. */
 function sayPrimaries() {
-  say(`${and(cluster.primaries(page.key))} ${!cluster.keys.has(page.key) ? "will store" : cluster.config.n === 1 ? "stores" : "store"} ${page.key}`,
+  const isOne = cluster.config.n === 1;
+  const verb = !cluster.isDemo ? `${isOne ? "is" : "are"} responsible for` : !cluster.keys.has(page.key) ? "will store" : isOne ? "stores" : "store";
+  say(`${and(cluster.primaries(page.key))} ${verb} ${page.key}`,
     lesson(cluster.showsValues ? "The key is hashed to a point on the ring. The first N nodes of its preference list store it."
       : "Type a key to see its versions. This dashboard is not allowed to list the keys of this store, and shows only the sizes of values."));
   page.shownPrimaries = cluster.primaries(page.key).join();
@@ -158,8 +161,10 @@ const refresh = () => (page.playingStory || cluster.ownRequestCount || cluster.i
 const configure = (change) => attempt(async () => {
   let isSlow = false;
   const timer = setTimeout(() => { isSlow = true; say("The new setting is not in effect yet", lesson("The nodes must agree on it, after finishing any earlier change.")); }, 1000);
-  await cluster.configure(change).finally(() => clearTimeout(timer));
-  if (isSlow && Object.entries(change).every(([name, value]) => cluster.config[name] === value)) say("The new setting is in effect");
+  const done = cluster.configure(change).finally(() => clearTimeout(timer));
+  render();
+  await done;
+  if (isSlow && Object.entries(cluster.wanted).every(([name, value]) => cluster.config[name] === value)) say("The new setting is in effect");
   ring.sync();
   render();
 });
@@ -320,7 +325,7 @@ function render() {
   members.render();
   renderTabs();
   // A long version history is expensive to draw, so it is redrawn only when its inputs change.
-  const history = [page.key, cluster.versions.get(page.key), cluster.details.get(page.key), page.chosen, $("panel").clientWidth];
+  const history = [page.key, cluster.versions.get(page.key), cluster.details.get(page.key), cluster.reading.result, unreadable().join(), page.chosen, $("panel").clientWidth];
   const isNew = history.some((part, i) => part !== page.history[i]);
   page.history = history;
   if (isNew) form.renderReplaces();
@@ -332,7 +337,11 @@ function render() {
   if ($("keys").children.length !== Math.min(KEYS_MAX, keys.length)) $("keys").replaceChildren(...keys.slice(-KEYS_MAX).map((key) => h("option", { value: key })));
 }
 
+/** Returns the names of the current versions that the next request cannot read, and so cannot replace. */
+const unreadable = () => cluster.outOfReach(page.key, cluster.latest(page.key), page.via).map(({ name }) => name);
+
 function renderHealth() {
+  if (cluster.isLoggedOut) return showOutage(TOKEN_REFUSED);
   const unresponsive = cluster.unseen.filter((id) => cluster.isUp(id));
   const paused = cluster.ids.filter((id) => cluster.isPaused(id));
   const down = cluster.ids.filter((id) => !cluster.isUp(id) && !paused.includes(id));
@@ -343,22 +352,28 @@ function renderHealth() {
   const copies = [...cluster.nodes.values()].reduce((sum, { recovering }) => sum + recovering, 0);
   const change = changeWords(cluster);
   const parts = [change && `${change}${copies ? `, ${copies} ${copies === 1 ? "replica" : "replicas"} to check` : ""}`, down.length ? `${and(down)} ${down.length === 1 ? "is" : "are"} down` : "", paused.length ? `${and(paused)} ${paused.length === 1 ? "is" : "are"} paused` : "", cuts ? ui.regions?.cutWords() || `${cuts} ${cuts === 1 ? "link is" : "links are"} cut` : "", slow ? "Some links are slow or lossy" : "", disks.length ? `${and(disks)} ${disks.length === 1 ? "has a slow disk" : "have slow disks"}` : "", unresponsive.length ? `The dashboard cannot reach ${and(unresponsive)}` : "", waits].filter(Boolean);
-  $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot reach any node" : parts.length ? parts.join(". ") : `All ${cluster.ids.length} nodes are up`;
+  $("health").textContent = cluster.unseen.length === cluster.ids.length ? "The dashboard cannot reach any node" : parts.length ? parts.join(". ") : cluster.ids.length === 1 ? "The node is up" : `All ${cluster.ids.length} nodes are up`;
   $("health").className = `health ${down.length || paused.length || cuts ? "bad" : parts.length ? "some" : ""}`;
   $("heal").hidden = !cluster.isDemo || !cluster.isBroken;
 }
 
-/** Draws the + and − buttons of N, R and W. Hovering over one previews what that setting would guarantee. */
+function showOutage(text) {
+  $("health").textContent = text;
+  $("health").className = "health bad";
+}
+
+/** Draws N, R and W as they were last asked for. Hovering over a + or − previews what that setting would guarantee. */
 function renderTunables() {
-  const { n, r, w } = cluster.config;
+  const { wanted } = cluster;
+  const { n } = wanted;
   const limit = { n: Math.min(ui.regions ? 6 : 5, cluster.ids.length), r: n, w: n };
   const names = { n: "replicas of each key", r: "responses a read waits for", w: "acknowledgements a write waits for" };
   if (!$("tunables").children.length) {
     $("tunables").append(...["n", "r", "w"].map((name) => {
       const step = (by) => {
         const button = h("button", { type: "button", "aria-label": `${by > 0 ? "More" : "Fewer"} ${names[name]}`, "data-by": by,
-          onclick: () => configure({ [name]: cluster.config[name] + by }) }, by > 0 ? "+" : "−");
-        const look = () => { if (!button.disabled) renderConsequence({ ...cluster.config, [name]: cluster.config[name] + by }, true); };
+          onclick: () => configure({ [name]: cluster.wanted[name] + by }) }, by > 0 ? "+" : "−");
+        const look = () => { if (!button.disabled) renderConsequence({ ...cluster.wanted, [name]: cluster.wanted[name] + by }, true); };
         const endPreview = () => renderConsequence(cluster.config);
         for (const [on, run] of /** @type {[string, () => void][]} */ ([["pointerenter", look], ["focus", look], ["pointerleave", endPreview], ["blur", endPreview]])) button.addEventListener(on, run);
         return button;
@@ -368,10 +383,12 @@ function renderTunables() {
   }
   for (const item of $("tunables").children) {
     const name = item.dataset.name;
-    item.querySelector("output").textContent = cluster.config[name];
-    const isFixed = !cluster.isDemo || (name === "n" && !!cluster.members.change);
-    item.querySelector("[data-by='-1']").disabled = isFixed || cluster.config[name] <= 1;
-    item.querySelector("[data-by='1']").disabled = isFixed || cluster.config[name] >= limit[name];
+    const isPending = wanted[name] !== cluster.config[name];
+    Object.assign(item.querySelector("output"), { textContent: wanted[name], className: isPending ? "pending" : "", title: isPending ? `Pending: ${name.toUpperCase()} is still ${cluster.config[name]}` : "" });
+    // While a node joins or leaves, N cannot change.
+    const isFixed = !cluster.isDemo || (name === "n" && !!cluster.members.change && wanted === cluster.config);
+    item.querySelector("[data-by='-1']").disabled = isFixed || wanted[name] <= 1;
+    item.querySelector("[data-by='1']").disabled = isFixed || wanted[name] >= limit[name];
   }
   renderConsequence(cluster.config);
 }
@@ -446,7 +463,7 @@ function drawPanel() {
   const siblings = cluster.latest(page.key);
   // The press on a control of the panel may itself open another key, by taking the focus from the key field.
   const ifStillOpen = (action) => (argument) => common.key === page.key && action(argument);
-  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, choose: ifStillOpen((dots) => { page.chosen = dots; render(); }), merge: ifStillOpen((value) => form.merge(value, siblings)), canReplace });
+  if (page.tab === "versions") drawVersions(panel, { ...common, chosen: page.chosen, unreadable: unreadable(), choose: ifStillOpen((dots) => { page.chosen = dots; render(); }), merge: ifStillOpen((value) => form.merge(value, siblings)), canReplace });
   if (page.tab === "tour" && panel.firstChild !== guide.contents) panel.replaceChildren(guide.contents);
   if (page.tab === "hints") drawHints(panel, common);
   if (page.tab === "trees") drawTrees(panel, { ...common, pair: page.pair, choose: (pair) => { page.pair = pair; render(); }, compare: ifStillOpen(compare) });
@@ -478,11 +495,8 @@ async function compareAll() {
 
 /** Runs every second: updates the displayed ages, and disables the page while the server is unresponsive. */
 function tick() {
-  const isUnresponsive = cluster.secondsSinceLastMessage >= OFFLINE_SECONDS;
-  if (isUnresponsive) {
-    $("health").textContent = `No response from the cluster for ${cluster.secondsSinceLastMessage} s. Retrying.`;
-    $("health").className = "health bad";
-  }
+  const isUnresponsive = cluster.isLoggedOut || cluster.secondsSinceLastMessage >= OFFLINE_SECONDS;
+  if (isUnresponsive && !cluster.isLoggedOut) showOutage(`No response from the dashboard for ${cluster.secondsSinceLastMessage} s. Retrying.`);
   if (isUnresponsive !== document.body.classList.contains("offline")) {
     document.body.classList.toggle("offline", isUnresponsive);
     for (const part of document.querySelectorAll("main, .story, .tunables")) /** @type {HTMLElement} */ (part).inert = isUnresponsive;
@@ -587,9 +601,8 @@ async function start() {
   try {
     await cluster.connect();
   } catch (e) {
-    $("health").textContent = e.message;
-    $("health").className = "health bad";
-    setTimeout(start, 2000);
+    showOutage(e.message);
+    if (!cluster.isLoggedOut) setTimeout(start, 2000);
     return;
   }
   // Only the example serves the tours.
@@ -625,4 +638,4 @@ async function start() {
   document.body.dataset.ready = "";
 }
 
-start();
+dropTokenFromAddress().then(start);

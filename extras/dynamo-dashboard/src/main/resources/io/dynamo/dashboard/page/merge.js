@@ -6,12 +6,26 @@ import { and } from "./requests.js";
 
 const distinct = (values) => [...new Map(values.map((value) => [format(value), value])).values()];
 
+/** Lists each item as often as the list that has it most often. */
+function union(lists) {
+  const items = new Map();
+  for (const list of lists) {
+    const counts = new Map();
+    for (const item of list) {
+      const text = format(item);
+      counts.set(text, (counts.get(text) ?? 0) + 1);
+      items.set(`${counts.get(text)} ${text}`, item);
+    }
+  }
+  return [...items.values()];
+}
+
 /** Merges objects field by field, and numbers to their maximum. Other differing values become a list of all items. */
 function join(all) {
   const values = distinct(all);
   if (values.length === 1) return values[0];
   if (values.every(isNumber)) return values.sort(compareNumbers).at(-1);
-  if (!values.every((value) => value instanceof Map)) return distinct(values.flat());
+  if (!values.every((value) => value instanceof Map)) return union(values.map((value) => [value].flat()));
   const field = (name) => join(values.filter((value) => value.has(name)).map((value) => value.get(name)));
   return new Map([...new Set(values.flatMap((value) => [...value.keys()]))].map((name) => [name, field(name)]));
 }
@@ -45,8 +59,16 @@ export const reconcile = (siblings, strategy = "merge") => (siblings.length ? ST
 /** The user's strategy and text, which survive a redraw. `of` identifies the siblings that they apply to. */
 let draft = { of: "", strategy: "", text: "" };
 
-/** Builds the form. `put` writes the reconciled value. @param {(value: string) => void} put */
-export function mergeForm(siblings, put) {
+/**
+ * Builds the form, or explains why no write can replace the siblings now.
+ * @param {(value: string) => void} put writes the reconciled value
+ * @param {string[]} unreadable the names of the versions that the writer's node cannot read
+ */
+export function mergeForm(siblings, put, unreadable) {
+  if (unreadable.length) {
+    return h("p", { class: "verdict", id: "cannot-merge" }, `The node that takes your requests cannot read ${and(unreadable)} now. `,
+      lesson("A write replaces only the versions that its writer has read, so heal the cluster before you resolve the conflict."));
+  }
   const of = siblings.map(({ dot, at }) => `${dot} ${at}`).join();
   const result = h("input", { id: "merged", "aria-label": "The result", spellcheck: "false", oninput: () => { draft.text = result.value; } });
   const words = h("span", { id: "strategy-words" });

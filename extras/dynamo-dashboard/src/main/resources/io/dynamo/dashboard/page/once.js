@@ -1,9 +1,9 @@
 // @ts-check
-// Makes an action apply once, however its control is pressed.
+// Makes an action that must not repeat apply once, however its control is pressed.
 
 const DOUBLE_TAP = { millis: 350, pixels: 24 };
-/** Buttons that open a popover are exempt: the second press closes it, and the click must open it again. */
-const CONTROLS = "button:not(.disc, .opens-value), label:has([type=checkbox]), .link, .dot";
+/** Each press of + and − counts. Buttons that open a popover are exempt too: the second press closes it, and the click must open it again. */
+const CONTROLS = "button:not([data-by], .disc, .opens-value), label:has([type=checkbox]), .link, .dot";
 
 /**
  * Ignores the second click of a double click, and the repetitions of a held Enter key. By then the first action may

@@ -24,7 +24,8 @@ export function waitingWords(cluster) {
 /** Describes what reads and writes can expect. R + W > N guarantees fresh reads only while the primaries respond. */
 export function outlook(cluster, key, config) {
   const overlap = config.r + config.w > config.n;
-  const warning = unreadableWarning(cluster, key) || (overlap ? staleReadWarning(cluster, key, config) : "");
+  const lacksQuorum = cluster.ids.filter((id) => cluster.isUp(id)).length < config.r;
+  const warning = lacksQuorum ? `Reads fail until ${config.r === 1 ? "a node is" : `${config.r} nodes are`} up.` : unreadableWarning(cluster, key) || (overlap ? staleReadWarning(cluster, key, config) : "");
   const isSure = overlap && !warning;
   const { short, also } = consequence(config, cluster.workload, isSure);
   return { isSure, reads: warning || short, also: availabilityWarning(cluster, key, config) || also || "All replicas of this key are up." };

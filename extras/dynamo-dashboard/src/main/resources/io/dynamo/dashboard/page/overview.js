@@ -1,6 +1,7 @@
 // @ts-check
 // The dashboard's start page: polls api/overview, and draws the cluster's health, nodes, hints, stores and charts.
 // The figures of an unresponsive member are shown as unknown, never as 0.
+import { TOKEN_REFUSED, WITHOUT_PROMPT, dropTokenFromAddress } from "./access.js";
 import { colour, h, s, whenReleased } from "./draw.js";
 
 const POLL_MILLIS = 1000;
@@ -159,12 +160,21 @@ function draw(page, ageMillis, failure) {
   document.querySelector("main")?.removeAttribute("hidden");
 }
 
+function showRefusal() {
+  document.querySelector("main")?.remove();
+  byId("stale").hidden = true;
+  byId("health").className = "health bad";
+  show("health", TOKEN_REFUSED);
+  show("closer");
+}
+
 let known = { page: {}, at: 0 }; // the last response, and the local time at which it arrived
 
 async function poll() {
   let failure;
   try {
-    const response = await fetch("api/overview", { signal: AbortSignal.timeout(STALE_MILLIS) });
+    const response = await fetch("api/overview", { headers: WITHOUT_PROMPT, signal: AbortSignal.timeout(STALE_MILLIS) });
+    if (response.status === 401) return showRefusal();
     if (response.ok) known = { page: await response.json(), at: Date.now() };
     else failure = `The dashboard responds with status ${response.status}.`;
   } catch {
@@ -176,4 +186,4 @@ async function poll() {
   document.body.dataset.ready = "";
 }
 
-poll();
+dropTokenFromAddress().then(poll);

@@ -136,14 +136,13 @@ function readWords(story, { siblings, repaired }) {
 
 /** `count` siblings were returned, of which the page knows those in `found`. `seen` also has tombstones. */
 function readTitle(count, found, seen, missed) {
-  if (found.length < count) return `The read found ${count === 1 ? "one version" : `${count} versions`}`;
+  if (found.length < count) return `The read found ${count === 1 ? "one value" : `${count} values`}`;
   if (missed.length) return `The read found ${names(found) || "nothing"}, and missed ${names(missed)}`;
   if (!count) return `The read found nothing${seen.length ? `: the key ${whyNoValue(seen)}` : ""}`;
   return `The read found ${names(found)}${count > 1 ? ", which are concurrent" : ""}`;
 }
 
-function writeWords(story, { version, replicas, detail }) {
-  if (!replicas) return { title: "There is nothing to delete", text: `Reason: ${detail}.` };
+function writeWords(story, { version, replicas }) {
   const inPreferenceOrder = (ids) => distinct(ids).sort((a, b) => story.list.indexOf(a) - story.list.indexOf(b));
   const done = replicas.filter(({ ok, late }) => ok || late);
   const stored = inPreferenceOrder(done.filter(({ hintFor }) => !hintFor).map(({ node }) => node));

@@ -6,9 +6,9 @@ const INLINE_MAX = 300; // the characters of a value that fit into a paragraph
 const INLINE_LINES_MAX = 4;
 const GRAPH_MAX = 12; // the characters of a value that always fit into the version graph
 
-/** @typedef {{name?: string, value?: string, absence?: "DELETED" | "EXPIRED" | "REPLACED" | "OVERRULED"}} Shown */
+/** @typedef {{name?: string, value?: string, absence?: "DELETED" | "EXPIRED" | "REPLACED" | "OVERRULED" | "HIDDEN"}} Shown */
 
-const ABSENCES = { DELETED: "deleted", EXPIRED: "expired", REPLACED: "no longer stored", OVERRULED: "lost to a later write" };
+const ABSENCES = { DELETED: "deleted", EXPIRED: "expired", REPLACED: "no longer stored", OVERRULED: "lost to a later write", HIDDEN: "not in the result" };
 
 /** Describes a value that has no text to show. @param {Shown} shown */
 const placeholder = ({ value, absence }) => h("i", {}, absence ? ABSENCES[absence] : value === undefined ? "loading" : "empty");

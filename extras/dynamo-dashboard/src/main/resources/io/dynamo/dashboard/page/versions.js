@@ -5,6 +5,7 @@
 import { h, initials, lesson, s } from "./draw.js";
 import { mergeForm } from "./merge.js";
 import { and, whyNoValue } from "./requests.js";
+import { drawResult } from "./result.js";
 import { drawGraphValue } from "./values.js";
 
 const COLUMN = 132; // the minimum width of a version in the graph, in pixels, except on a phone
@@ -32,11 +33,17 @@ export function clockOf({ write, seen }, history) {
 
 export const drawClock = (version, history) => h("span", { class: "clock" }, clockOf(version, history));
 
-/** `chosen` has the dots of the versions that the next put replaces. @param {HTMLElement} root */
-export function drawVersions(root, { cluster, key, chosen, choose, merge, canReplace }) {
+/**
+ * `chosen` has the dots of the versions that the next put replaces, and `unreadable` the names of those that it cannot.
+ * @param {HTMLElement} root
+ */
+export function drawVersions(root, { cluster, key, chosen, unreadable, choose, merge, canReplace }) {
+  if (cluster.isLoggedOut) return root.replaceChildren();
   const written = cluster.versions.get(key) ?? [];
+  const { result } = cluster.reading;
+  const top = cluster.isDemo ? [] : [drawResult(result)];
   if (!written.length) {
-    root.replaceChildren(h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isUnseen(id))
+    root.replaceChildren(...top, h("p", { class: "empty" }, cluster.primaries(key).every((id) => cluster.isUnseen(id))
       ? "The dashboard cannot reach the replicas of this key, so its versions are unknown."
       : !cluster.isDemo ? "No reachable node has a version of this key. Type another key."
       : ["This key has no versions yet. ", lesson("Each put creates a version, starting with v1.")]));
@@ -80,18 +87,22 @@ export function drawVersions(root, { cluster, key, chosen, choose, merge, canRep
   const scrollPosition = before?.dataset.of === `${key} ${written.length}` ? before.scrollLeft : fork ? x(fork) - column / 2 : 1e6;
   const scroller = h("div", { class: "graph-scroll", "data-of": `${key} ${written.length}` }, graph);
   const values = cluster.heads(key);
-  const verdict = h("p", { class: "verdict" }, explain(heads, values, written, cluster.isDemo && chosen), expiryWords(values));
-  root.replaceChildren(scroller, verdict, ...(cluster.isDemo && values.length > 1 ? [mergeForm(values, merge)] : []), ...footnotes(written));
+  const verdict = h("p", { class: "verdict" }, explain(heads, values, written, cluster.isDemo && chosen, result), expiryWords(values));
+  root.replaceChildren(...top, scroller, verdict, ...(cluster.isDemo && values.length > 1 ? [mergeForm(values, merge, unreadable)] : []), ...footnotes(written));
   scroller.scrollLeft = scrollPosition;
 }
 
 /**
  * Explains the current versions (`heads`), of which a read returns `values`.
  * @param {string[] | false} chosen the dots that the next put replaces, or false if the page is read-only
+ * @param {import("./result.js").Result} [result] what a read of a real cluster has returned
  */
-function explain(heads, values, history, chosen) {
+function explain(heads, values, history, chosen, result) {
   if (!heads.length) return "No node is known to hold any of these versions now.";
   const tombstone = heads.find(({ deleted }) => deleted);
+  const isMerged = result?.merged || (result?.values.length === 1 && values.length > 1);
+  if (isMerged && heads.length > 1) return `${names(heads)} are concurrent. A read merges them, and each shows only its part of the result.`;
+  if (heads.every(({ absence }) => absence === "HIDDEN")) return `The read has not returned ${names(heads)}.`;
   if (!values.length) return `The key ${whyNoValue(heads)}. ${tombstone ? `The tombstone ${tombstone.name} stays for a while, so that no stale replica brings the key back.` : "Reads find nothing."}`;
   return heads.length > 1 ? explainConflict(heads, values) : explainSingleVersion(heads[0], history, chosen);
 }

@@ -13,10 +13,10 @@ class JsonTextTest {
     void member_keepsItsText(String value) {
         for (String padding : new String[] {"", "x".repeat(100_000)}) {
             String start = "{\"other\":{\"value\":\"" + padding + "\"},\"value\": " + value;
-            assertThat(JsonText.member(start + "}", "value")).contains(value);
-            assertThat(JsonText.member(start + " ,\"z\":0}", "value")).contains(value);
+            assertThat(JsonText.members(start + "}")).containsEntry("value", value);
+            assertThat(JsonText.members(start + " ,\"z\":0}")).containsEntry("value", value);
         }
-        assertThat(JsonText.member(value, "value")).isEmpty();
+        assertThat(JsonText.members(value)).doesNotContainKey("value");
         assertThat(JsonText.of(value)).isEqualTo(value);
     }
 

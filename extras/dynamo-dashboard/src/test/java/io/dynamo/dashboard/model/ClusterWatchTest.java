@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dynamo.api.inspect.NodeEvent;
 import io.dynamo.dashboard.backend.ClusterBackend;
 import io.dynamo.dashboard.backend.NodeAccess;
+import io.dynamo.dashboard.backend.NodeIds;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +18,7 @@ class ClusterWatchTest {
     void pollState_whileARemovalEnds_doesNotShowItFinishedBesideTheRemovedNode() {
         Backend backend = new Backend();
         Journal journal = new Journal(0);
-        var parts = new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
+        var parts = EventReceiver.Parts.create(journal, NodeIds.PAPER);
         try (ClusterWatch watch = new ClusterWatch(backend, journal, parts, "data")) {
             watch.beginChange("B is leaving");
             ClusterOverview state;

@@ -3,13 +3,14 @@ package io.dynamo.dashboard.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.inspect.NodeEvent.ClusterChanged;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.GossipNews.Informed;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class GossipNewsTest {
 
-    private final GossipNews news = new GossipNews(new Journal(0));
+    private final GossipNews news = new GossipNews(new Journal(0), NodeIds.PAPER);
 
     private void changed(String node, long step, String learnedFrom) {
         news.add(new ClusterChanged(node, Instant.ofEpochMilli(step), step, learnedFrom));

@@ -6,6 +6,7 @@ import io.dynamo.api.Context;
 import io.dynamo.api.inspect.LocalRecord;
 import io.dynamo.api.inspect.LocalRecord.ClockEntry;
 import io.dynamo.api.inspect.LocalRecord.LocalVersion;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.backend.WatchedKeys;
 import io.dynamo.dashboard.model.Version.Absence;
 import io.dynamo.dashboard.model.Version.Content;
@@ -26,6 +27,7 @@ class KeyHistoriesTest {
     private KeyHistories histories(boolean keepsOldValues) {
         return new KeyHistories(
                 new Journal(0),
+                NodeIds.PAPER,
                 value -> new String(value, StandardCharsets.UTF_8),
                 WatchedKeys.KEYS_MAX,
                 keepsOldValues,
@@ -41,7 +43,7 @@ class KeyHistoriesTest {
     void expiredValue_isDiscarded_untilANodeReportsALaterExpiry() {
         report(operators, "a", expiring(10, /* isOverruled= */ false));
         now = Instant.ofEpochMilli(9);
-        assertThat(onlyContent()).isEqualTo(new Content("0", null, 10L));
+        assertThat(onlyContent()).isEqualTo(new Content("0", null, 10L, null));
 
         now = Instant.ofEpochMilli(10);
         assertThat(onlyContent()).isEqualTo(Content.absent(Absence.EXPIRED));
@@ -49,7 +51,7 @@ class KeyHistoriesTest {
         assertThat(onlyContent()).isEqualTo(Content.absent(Absence.EXPIRED));
 
         report(operators, "a", expiring(20, /* isOverruled= */ false));
-        assertThat(onlyContent()).isEqualTo(new Content("0", null, 20L));
+        assertThat(onlyContent()).isEqualTo(new Content("0", null, 20L, null));
     }
 
     @Test

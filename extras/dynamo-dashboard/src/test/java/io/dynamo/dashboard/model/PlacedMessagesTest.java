@@ -9,6 +9,7 @@ import io.dynamo.api.Trace.Message;
 import io.dynamo.api.inspect.NodeEvent.Operation;
 import io.dynamo.api.inspect.NodeEvent.RequestDone;
 import io.dynamo.api.inspect.NodeEvent.RequestServed;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.RequestTrace.Replica;
 import io.dynamo.dashboard.model.RequestTrace.Step;
 import java.time.Duration;
@@ -32,7 +33,8 @@ class PlacedMessagesTest {
                 new RequestDone("a", begun.plusMillis(50), Operation.PUT, "data", "k", Optional.empty(), 1, "", trace);
         RequestServed served = new RequestServed("b", begun.plusMillis(3), "data", "k", "a", 1, Duration.ofMillis(2));
 
-        RequestTrace placed = RequestTrace.of(1, done, PlacedMessages.withTrueTimes(done, List.of(served)));
+        RequestTrace placed =
+                RequestTrace.of(1, done, PlacedMessages.withTrueTimes(done, List.of(served)), NodeIds.PAPER);
 
         assertThat(placed.messages())
                 .containsExactly(
@@ -56,7 +58,7 @@ class PlacedMessagesTest {
         RequestServed served =
                 new RequestServed("b", Instant.ofEpochMilli(servedMillis), "data", "k", "a", 1, Duration.ofMillis(100));
 
-        List<Step> placed = RequestTrace.of(1, done, PlacedMessages.withTrueTimes(done, List.of(served)))
+        List<Step> placed = RequestTrace.of(1, done, PlacedMessages.withTrueTimes(done, List.of(served)), NodeIds.PAPER)
                 .messages();
 
         assertThat(placed.get(0).took()).isEqualTo(arrivedMicros);

@@ -3,6 +3,7 @@ package io.dynamo.dashboard.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.api.inspect.NodeEvent.MemberChanged;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.proto.MemberStatus.State;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ class ViewChangesTest {
 
     private final EventLog log = new EventLog(new Journal(0));
     private final List<Runnable> later = new ArrayList<>();
-    private final ViewChanges changes = new ViewChanges(log, "f"::equals, later::add);
+    private final ViewChanges changes = new ViewChanges(log, NodeIds.PAPER, "f"::equals, later::add);
 
     @Test
     void sameChange_seenBySeveralNodes_isLoggedOnce() {

@@ -170,8 +170,8 @@ public final class ClusterFaults implements AutoCloseable {
     public List<Link> links() {
         List<Link> links = new ArrayList<>();
         faults.forEach((direction, fault) -> links.add(new Link(
-                NodeIds.format(direction.from()),
-                NodeIds.format(direction.to()),
+                NodeIds.PAPER.format(direction.from()),
+                NodeIds.PAPER.format(direction.to()),
                 fault.isCut(),
                 fault.delay().toMillis(),
                 fault.loss())));

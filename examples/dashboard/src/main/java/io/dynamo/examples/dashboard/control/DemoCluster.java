@@ -2,9 +2,13 @@ package io.dynamo.examples.dashboard.control;
 
 import io.dynamo.dashboard.backend.ClusterBackend;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** A cluster whose nodes the example starts, stops and breaks. Thread-safe. */
 public interface DemoCluster extends ClusterBackend {
@@ -12,10 +16,18 @@ public interface DemoCluster extends ClusterBackend {
     @Override
     Optional<DemoNode> node(String id);
 
+    /** Lists those first that reach the most others. Only a majority can change the cluster, and knows its settings. */
     @Override
     default List<DemoNode> serving() {
-        return ids().stream()
-                .filter(this::serves)
+        List<String> running = ids().stream().filter(this::serves).toList();
+        ToLongFunction<String> cutOff = id -> running.stream()
+                .filter(other -> faults().get(id, other).isCut()
+                        || faults().get(other, id).isCut())
+                .count();
+        // The faults may change meanwhile, and the order of a sort must not.
+        Map<String, Long> cuts = running.stream().collect(Collectors.toMap(id -> id, cutOff::applyAsLong));
+        return running.stream()
+                .sorted(Comparator.comparing(cuts::get))
                 .flatMap(id -> node(id).stream())
                 .toList();
     }

@@ -40,7 +40,7 @@ final class FaultInjector {
     }
 
     Changed kill(String id) {
-        String shown = NodeIds.format(id);
+        String shown = NodeIds.PAPER.format(id);
         if (backend.node(id).isPresent() || backend.isPaused(id)) {
             backend.kill(id);
             log.add(Kind.NODE, shown + " was killed", List.of(shown));
@@ -50,7 +50,7 @@ final class FaultInjector {
     }
 
     Changed pause(String id) {
-        String shown = NodeIds.format(id);
+        String shown = NodeIds.PAPER.format(id);
         if (backend.node(id).isPresent()) {
             backend.pause(id);
             log.add(Kind.NODE, shown + " is paused", List.of(shown));
@@ -60,7 +60,7 @@ final class FaultInjector {
     }
 
     Revived revive(String id) {
-        String shown = NodeIds.format(id);
+        String shown = NodeIds.PAPER.format(id);
         if (backend.node(id).isPresent()) {
             return new Revived(shown, true, 0);
         }
@@ -77,7 +77,7 @@ final class FaultInjector {
             return;
         }
         backend.faults().slowDisk(id, delay);
-        String shown = NodeIds.format(id);
+        String shown = NodeIds.PAPER.format(id);
         String how =
                 delay.isZero() ? " is as fast as before" : " needs " + delay.toMillis() + " ms more for each write";
         log.add(Kind.NODE, "The disk of " + shown + how, List.of(shown));
@@ -96,14 +96,15 @@ final class FaultInjector {
             }
         }
         if (!backend.faults().links().equals(before)) {
-            log.add(Kind.NODE, words(from, to, fault, oneWay), NodeIds.format(from));
+            log.add(Kind.NODE, words(from, to, fault, oneWay), NodeIds.PAPER.format(from));
             watch.pollAndPublish();
         }
     }
 
     private static String words(List<String> from, List<String> to, Fault fault, boolean oneWay) {
-        String link =
-                Sentences.and(NodeIds.format(from)) + (oneWay ? " to " : " and ") + Sentences.and(NodeIds.format(to));
+        String link = Sentences.and(NodeIds.PAPER.format(from))
+                + (oneWay ? " to " : " and ")
+                + Sentences.and(NodeIds.PAPER.format(to));
         List<String> what = new ArrayList<>();
         if (fault.isCut()) {
             what.add("is cut");

@@ -60,7 +60,7 @@ final class FaultsApi {
         Input.onlyFields(body, List.of("delayMillis"));
         int millis = Input.number(body, "delayMillis", 0, DISK_MILLIS_MAX).orElse(0);
         injector.slowDisk(id, Duration.ofMillis(millis));
-        return new Disk(NodeIds.format(id), millis);
+        return new Disk(NodeIds.PAPER.format(id), millis);
     }
 
     /** {@code POST /api/network}. */
@@ -76,7 +76,7 @@ final class FaultsApi {
                         Input.number(body, "delayMillis", 0, DELAY_MILLIS_MAX).orElse(0)),
                 Input.number(body, "lossPercent", 0, 100).orElse(0) / 100.0);
         from.stream().filter(to::contains).findFirst().ifPresent(both -> {
-            throw Problem.badInput("to", NodeIds.format(both), "nodes that are not in from");
+            throw Problem.badInput("to", NodeIds.PAPER.format(both), "nodes that are not in from");
         });
         injector.links(from, to, fault, oneWay);
         return new Links(backend.faults().links());

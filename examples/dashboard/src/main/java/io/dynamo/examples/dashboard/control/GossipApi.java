@@ -57,7 +57,7 @@ final class GossipApi {
             throw Problem.badInput("r", body.path("r").asString(""), "1 to " + now.n() + ", except the present " + r);
         }
         long number = change(node, new StoreQuorum(store, now.n(), r, now.w()));
-        Rumour rumour = new Rumour(NodeIds.format(ring.requireNodeId(asked)), "R = " + r, number);
+        Rumour rumour = new Rumour(NodeIds.PAPER.format(ring.requireNodeId(asked)), "R = " + r, number);
         log.add(
                 EventLog.Kind.NODE,
                 rumour.node() + " changes R to " + r + ", and lets gossip spread the change",

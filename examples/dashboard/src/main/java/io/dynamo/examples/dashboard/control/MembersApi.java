@@ -104,8 +104,8 @@ final class MembersApi implements AutoCloseable {
         List<Move> moves = ring.movesOfStore(
                 admin(change.node()).plan(change).toCompletableFuture().join());
         List<String> before =
-                NodeIds.format(backend.anyNode().inspect().placement().owners());
-        List<String> after = RingApi.ownersAfter(before, moves);
+                NodeIds.PAPER.format(backend.anyNode().inspect().placement().owners());
+        List<String> after = ring.ownersAfter(before, moves);
         Map<List<String>, Integer> counts = new TreeMap<>(Comparator.comparing(List::toString));
         int copies = 0;
         for (Move move : moves) {
@@ -120,7 +120,11 @@ final class MembersApi implements AutoCloseable {
         List<Moved> moved = new ArrayList<>();
         counts.forEach((fromTo, count) -> moved.add(new Moved(fromTo.get(0), fromTo.get(1), count)));
         return new Plan(
-                NodeIds.format(change.node()), moved, copies, after, change.kind() == MembershipChange.Kind.REMOVE);
+                NodeIds.PAPER.format(change.node()),
+                moved,
+                copies,
+                after,
+                change.kind() == MembershipChange.Kind.REMOVE);
     }
 
     private static ProblemException conflict(String detail) {

@@ -2,6 +2,7 @@ package io.dynamo.examples.dashboard.control;
 
 import io.dynamo.api.DynamoException;
 import io.dynamo.api.Outcome;
+import io.dynamo.api.UnavailableException;
 import io.dynamo.api.admin.ClusterAdmin.Phase;
 import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.dashboard.http.HttpCall;
@@ -114,7 +115,7 @@ final class QuorumApi {
             return false;
         }
         latest.join().ifPresent(why -> {
-            throw Problem.of(503, "Not confirmed", String.valueOf(why.getMessage()))
+            throw Problem.of(503, "Not confirmed", "The change to " + settings + describe(why))
                     .exception();
         });
         watch.reportOutcome(settings);
@@ -123,7 +124,10 @@ final class QuorumApi {
 
     private static String describe(Throwable failure) {
         boolean isUnknown = failure instanceof DynamoException e && e.outcome() == Outcome.UNKNOWN;
-        return (isUnknown ? " failed, but may still take effect: " : " failed: ") + failure.getMessage();
+        String reason = failure instanceof UnavailableException
+                ? "a majority of the nodes must be running, and reach each other"
+                : failure.getMessage();
+        return (isUnknown ? " failed, but may still take effect: " : " failed: ") + reason;
     }
 
     private boolean isUsed(StoreQuorum wanted) {

@@ -29,7 +29,7 @@ public record Regions(Map<String, String> zones, int roundTripMillis) {
         Map<String, String> zones = new TreeMap<>();
         for (int i = 0; NodeIds.ofNumber(i).isPresent(); i++) {
             boolean isInEurope = i < NODES ? i < NODES / 2 : i % 2 == 0;
-            zones.put(NodeIds.format(NodeIds.ofNumber(i).orElseThrow()), isInEurope ? "eu" : "us");
+            zones.put(NodeIds.PAPER.format(NodeIds.ofNumber(i).orElseThrow()), isInEurope ? "eu" : "us");
         }
         return zones;
     }
@@ -48,7 +48,7 @@ public record Regions(Map<String, String> zones, int roundTripMillis) {
 
     /** Returns the zone of a node; empty without regions. */
     public String zoneOf(String id) {
-        return zones.getOrDefault(NodeIds.format(id), "");
+        return zones.getOrDefault(NodeIds.PAPER.format(id), "");
     }
 
     /** Returns how long a message travels between two nodes. */

@@ -8,6 +8,7 @@ import io.dynamo.dashboard.backend.NodeAccess;
 import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
+import io.dynamo.dashboard.http.Json;
 import io.dynamo.dashboard.http.JsonText;
 import io.dynamo.dashboard.http.Problem;
 import io.dynamo.dashboard.model.KeyHistories;
@@ -18,6 +19,7 @@ import io.dynamo.dashboard.page.RingApi;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -29,6 +31,9 @@ import tools.jackson.databind.JsonNode;
 final class WritesApi {
 
     private static final int NAMES_AT_ONCE = 1_000;
+
+    /** The page merges values recursively. */
+    private static final int DEPTH_MAX = 1_000;
 
     private static final List<String> PUT_FIELDS = List.of("value", "context", "node");
 
@@ -77,16 +82,25 @@ final class WritesApi {
             throw Problem.badInput("value", call.body(), "text in UTF-8");
         }
         String body = JsonText.of(call.body());
-        Optional<String> wrapped = JsonText.member(body, "value");
-        Optional<String> context = Optional.ofNullable(call.queryParam("context"));
-        Optional<String> node = Optional.ofNullable(call.queryParam("node"));
-        if (wrapped.isPresent()) {
-            JsonNode fields = Input.object(call);
-            Input.onlyFields(fields, PUT_FIELDS);
-            context = Input.text(fields, "context").or(() -> Optional.ofNullable(call.queryParam("context")));
-            node = Input.text(fields, "node").or(() -> Optional.ofNullable(call.queryParam("node")));
+        Map<String, String> members = JsonText.members(body);
+        Map<String, String> fields = members.containsKey("value") ? members : Map.of("value", body);
+        Input.onlyFields(fields.keySet(), PUT_FIELDS);
+        String value = fields.getOrDefault("value", body);
+        int depth = JsonText.depth(value);
+        if (depth > DEPTH_MAX) {
+            throw Problem.badInput("value", "(" + depth + " nested levels)", "at most " + DEPTH_MAX + " levels");
         }
-        return write(key, wrapped.orElse(body), Input.context(context), node);
+        return write(key, value, Input.context(text(call, fields, "context")), text(call, fields, "node"));
+    }
+
+    /** Returns a string from the fields of the body, which are JSON texts, or else from the query. */
+    private static Optional<String> text(HttpCall call, Map<String, String> fields, String name) {
+        String json = fields.getOrDefault(name, "null");
+        JsonNode value = Json.read(json.getBytes(StandardCharsets.UTF_8));
+        if (value == null || !(value.isString() || value.isNull())) {
+            throw Problem.badInput(name, json, "a string");
+        }
+        return Optional.ofNullable(value.isNull() ? call.queryParam(name) : value.stringValue());
     }
 
     /** {@code DELETE /api/data/{key}}. Without a context it deletes the current versions. */
@@ -135,8 +149,8 @@ final class WritesApi {
         return new Written(
                 key,
                 true,
-                NodeIds.format(result.coordinator()),
-                NodeIds.format(place.preferenceList().subList(0, place.n())),
+                NodeIds.PAPER.format(result.coordinator()),
+                NodeIds.PAPER.format(place.preferenceList().subList(0, place.n())),
                 replicas,
                 Math.max(result.acknowledged().size(), (int)
                         replicas.stream().filter(RequestTrace.Replica::ok).count()),
@@ -168,6 +182,6 @@ final class WritesApi {
     }
 
     private DemoNode node(String id) {
-        return backend.node(id).orElseThrow(() -> DataApi.notRunning(id));
+        return backend.node(id).orElseThrow(() -> data.notRunning(id));
     }
 }

@@ -3,14 +3,11 @@ package io.dynamo.examples.dashboard.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.ClusterWatch;
-import io.dynamo.dashboard.model.Comparisons;
 import io.dynamo.dashboard.model.EventLog;
 import io.dynamo.dashboard.model.EventReceiver;
-import io.dynamo.dashboard.model.GossipNews;
-import io.dynamo.dashboard.model.HintTable;
 import io.dynamo.dashboard.model.Journal;
-import io.dynamo.dashboard.model.Traces;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
@@ -45,11 +42,8 @@ class ChaosTest {
                 default -> null;
             });
     private final Journal journal = new Journal(0);
-    private final ClusterWatch watch = new ClusterWatch(
-            backend,
-            journal,
-            new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal)),
-            "data");
+    private final ClusterWatch watch =
+            new ClusterWatch(backend, journal, EventReceiver.Parts.create(journal, NodeIds.PAPER), "data");
     private final Chaos chaos = new Chaos(backend, new FaultInjector(backend, watch, new EventLog(journal)));
 
     @AfterEach

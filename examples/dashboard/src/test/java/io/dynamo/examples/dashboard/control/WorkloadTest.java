@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.dynamo.dashboard.backend.ClusterBackend;
+import io.dynamo.dashboard.backend.NodeIds;
 import io.dynamo.dashboard.model.ClusterWatch;
-import io.dynamo.dashboard.model.Comparisons;
 import io.dynamo.dashboard.model.EventReceiver;
-import io.dynamo.dashboard.model.GossipNews;
-import io.dynamo.dashboard.model.HintTable;
 import io.dynamo.dashboard.model.Journal;
-import io.dynamo.dashboard.model.Traces;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +29,7 @@ class WorkloadTest {
             default -> null;
         });
         Journal journal = new Journal(0);
-        var parts = new EventReceiver.Parts(new Traces(), new HintTable(), new Comparisons(), new GossipNews(journal));
+        var parts = EventReceiver.Parts.create(journal, NodeIds.PAPER);
 
         try (ClusterWatch watch = new ClusterWatch(backend, journal, parts, "data");
                 Workload workload = new Workload(backend, watch, journal, () -> false, keys -> {})) {
