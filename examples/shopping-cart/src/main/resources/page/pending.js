@@ -32,22 +32,26 @@ export class PendingItems {
       line.quantity--;
       throw error;
     } finally {
-      if (--line.requests === 0) line.timer = setTimeout(() => { this.forget(sku); this.#redraw(); }, EVENT_MILLIS);
+      if (--line.requests === 0) line.timer = setTimeout(() => { this.#forget(sku); this.#redraw(); }, EVENT_MILLIS);
     }
   }
 
   /** @param {string} sku */
-  forget(sku) {
+  #forget(sku) {
     clearTimeout(this.#lines.get(sku)?.timer);
     this.#lines.delete(sku);
   }
 
   /**
-   * Returns the quantities that the cart has not reached yet, and forgets the others.
+   * Returns the quantities that the cart has not reached yet.
    * @param {Record<string, number>} items the quantities in the cart
    */
   beyond(items) {
-    for (const [sku, { quantity }] of this.#lines) if (quantity <= (items[sku] ?? 0)) this.forget(sku);
-    return new Map([...this.#lines].map(([sku, { quantity }]) => [sku, quantity]));
+    const pending = new Map();
+    for (const [sku, { quantity, requests }] of this.#lines) {
+      if (quantity > (items[sku] ?? 0)) pending.set(sku, quantity);
+      else if (!requests) this.#forget(sku);
+    }
+    return pending;
   }
 }

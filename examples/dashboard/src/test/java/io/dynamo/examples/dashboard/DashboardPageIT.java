@@ -251,9 +251,9 @@ class DashboardPageIT extends PageFixture {
             cluster.kill("c");
             page.click("#tab-hints");
             assertThat(page.locator("#panel"))
-                    .containsText("No writes await handoff on the reachable nodes. The dashboard cannot reach C");
+                    .containsText("No writes await handoff on the reachable nodes. The dashboard cannot reach c");
             atB.put("bob", "tea", Context.none());
-            assertThat(page.locator("#health")).hasText("C is down. 1 write awaits handoff to C");
+            assertThat(page.locator("#health")).hasText("c is down. 1 write awaits handoff to c");
             assertThat(page.locator("#panel")).containsText("still has to deliver 1 write to");
             assertThat(page.locator(".node .chip")).hasText(new String[] {"v1", "v1", "not seen"});
             screenshot(page, "console", "hints");

@@ -78,12 +78,37 @@ class ReadResultPageIT extends PageFixture {
         Page page = lookUp("likes", "post");
 
         assertThat(page.locator("#result code")).hasText("{\"count\":22}");
-        assertThat(page.locator(".about.live .value")).hasText(new String[] {"{\"count\":15}", "{\"count\":17}"});
+        assertVersions(page, "{\"count\":15}", "{\"count\":17}");
         assertThat(Counters.open(a, "likes").get("post")).isEqualTo(22);
         assertThat(Accessibility.seriousFaults(page)).isEmpty();
         Screenshots.screenshot(page, "result", "desktop");
         Counters.open(a, "likes").increment("post", -22);
         assertThat(page.locator("#result code")).hasText("{\"count\":0}");
+    }
+
+    @Test
+    void incrementDuringADelete_isAllThatItsVersionShows() {
+        Counters.open(a, "likes").increment("reset", 1_000, EVERYWHERE);
+        Counters apart = Counters.open(c, "likes");
+        concurrently(() -> Counters.open(a, "likes").delete("reset"), () -> apart.increment("reset", 7, ALONE));
+
+        Page page = lookUp("likes", "reset");
+
+        assertThat(page.locator("#result code")).hasText("{\"count\":7}");
+        assertVersions(page, "deleted", "{\"count\":7}");
+        assertThat(Counters.open(a, "likes").get("reset")).isEqualTo(7);
+    }
+
+    @Test
+    void paidQuantity_isNotInTheVersionThatAddsToIt() {
+        add(carts(a), "more", "lamp", EVERYWHERE);
+        Store<AddWinsCart> apart = carts(c);
+        concurrently(() -> carts(a).delete("more"), () -> add(apart, "more", "lamp", ALONE));
+
+        Page page = lookUp("carts", "more");
+
+        assertThat(page.locator("#result code")).hasText("{\"lamp\":1}");
+        assertVersions(page, "deleted", "{\"lamp\":1}");
     }
 
     @Test
@@ -185,6 +210,15 @@ class ReadResultPageIT extends PageFixture {
                 .until(() -> cluster.nodes().stream()
                         .flatMap(node -> node.status().getMembersList().stream())
                         .allMatch(member -> member.getHints() + member.getMissedWrites() == 0));
+    }
+
+    /** Versions of the same millisecond may be in either order. */
+    private static void assertVersions(Page page, String... values) {
+        ApiClient.eventually()
+                .pollInSameThread()
+                .untilAsserted(
+                        () -> assertThat(page.locator(".about.live .value").allTextContents())
+                                .containsExactlyInAnyOrder(values));
     }
 
     private Page lookUp(String store, String key) {

@@ -91,25 +91,42 @@ public final class ShownRead {
                 .map(stored -> valueToText.apply(Document.CODEC.encode(within(stored, document.get()))));
     }
 
+    /** Leaves out the values that the result has overwritten or removed, and the increments that it has cancelled. */
     private static Document within(Document version, Document result) {
-        Document part = version;
-        for (String path : hiddenPaths(version.node(""), result).toList()) {
-            part = part.remove(path);
+        List<Node> nodes = keptAndFirstHidden(version.node(""), result).toList();
+        // A removal cancels exactly the increments that its document has seen, so this merge has those of the others.
+        Document withoutSums = version;
+        for (Node node : nodes) {
+            withoutSums = node.sum() == 0 ? withoutSums : withoutSums.remove(node.path());
         }
-        return part.hasPendingChanges()
-                ? part.stamp(NO_WRITE, /* lowWatermarkMillis= */ 0, /* previous= */ null)
-                        .document()
-                : version;
+        Document others = Document.RECONCILER.merge(stamped(withoutSums), result);
+        Document part = version;
+        for (Node node : nodes) {
+            String path = node.path();
+            long share = node.sum() == 0 ? 0 : result.sum(path) - others.sum(path);
+            part = isKept(node, result)
+                    ? part.add(path, share - node.sum())
+                    : part.remove(path).add(path, share);
+        }
+        return stamped(part);
     }
 
-    /** Finds the values that the result has overwritten or removed. A sum stays, as it is a share of the result's. */
-    private static Stream<String> hiddenPaths(Node parent, Document result) {
-        return parent.children().stream().flatMap(child -> {
-            String value = result.get(child.path()).orElse(null);
-            boolean isKept = child.value() == null
-                    ? value != null || result.sum(child.path()) != 0
-                    : child.value().equals(value);
-            return isKept ? hiddenPaths(child, result) : Stream.of(child.path());
-        });
+    /** Lists the nodes below one, but none below a node whose value the result hides. */
+    private static Stream<Node> keptAndFirstHidden(Node parent, Document result) {
+        return parent.children().stream()
+                .flatMap(child -> isKept(child, result)
+                        ? Stream.concat(Stream.of(child), keptAndFirstHidden(child, result))
+                        : Stream.of(child));
+    }
+
+    private static boolean isKept(Node node, Document result) {
+        return node.value() == null || result.get(node.path()).equals(Optional.of(node.value()));
+    }
+
+    private static Document stamped(Document document) {
+        return document.hasPendingChanges()
+                ? document.stamp(NO_WRITE, /* lowWatermarkMillis= */ 0, /* previous= */ null)
+                        .document()
+                : document;
     }
 }

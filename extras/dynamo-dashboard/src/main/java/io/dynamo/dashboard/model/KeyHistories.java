@@ -195,7 +195,7 @@ public final class KeyHistories {
                 .map(history -> new View(key, history.versions(), history.heads(), history.holdings()));
     }
 
-    public synchronized boolean isWatched(String key) {
+    synchronized boolean isWatched(String key) {
         return keys.containsKey(key);
     }
 

@@ -3,7 +3,6 @@ package io.dynamo.dashboard.page;
 import io.dynamo.dashboard.http.HttpCall;
 import io.dynamo.dashboard.http.Input;
 import io.dynamo.dashboard.http.Problem;
-import io.dynamo.dashboard.http.ProblemException;
 import io.dynamo.dashboard.model.ClusterOverview;
 import io.dynamo.dashboard.model.ClusterWatch;
 import io.dynamo.dashboard.model.EventLog;
@@ -46,11 +45,9 @@ final class InsightApi {
     /** {@code GET /api/versions/{key}}. */
     Object versions(HttpCall call) {
         String key = Input.key(call);
-        return histories.view(key).orElseThrow(() -> noVersions(key));
-    }
-
-    static ProblemException noVersions(String key) {
-        return Problem.notFound("no version is known of the key " + Problem.truncate(key));
+        return histories
+                .view(key)
+                .orElseThrow(() -> Problem.notFound("no version is known of the key " + Problem.truncate(key)));
     }
 
     /** {@code GET /api/gossip}. */

@@ -52,9 +52,7 @@ final class ResultApi {
     /** {@code GET /api/versions/{key}}. */
     Object versions(HttpCall call) {
         String key = Input.key(call);
-        if (!histories.isWatched(key)) {
-            throw InsightApi.noVersions(key);
-        }
+        data.watch(key);
         ShownRead read;
         try {
             read = read(key);

@@ -93,7 +93,7 @@ export class Cluster {
     /** @type {Map<string, Version[]>} */
     this.versions = new Map();
     /** In a real cluster, the open key and what a read of it returns. It is read again when it changes. */
-    this.reading = { key: "", result: undefined, isRunning: false, isOutdated: false, timer: 0, withdrawals: 0 };
+    this.reading = { key: "", result: undefined, next: undefined, pause: Promise.resolve(), timer: 0, withdrawals: 0 };
     this.details = new Map(); // by key: the dots of its current versions (`heads`), and each node's `holdings`
     this.events = []; // the log lines, newest first
     this.talks = []; // the messages of the latest gossip round
@@ -273,7 +273,7 @@ export class Cluster {
   /** Reads the key, which makes the server watch it, and then fetches its version history. */
   async refresh(key) {
     await this.trackOwnRequest(callApi("GET", `data/${path(key)}`)).catch(ignoreRefusal);
-    await this.loadVersions(key);
+    await (this.isDemo ? this.loadVersions(key) : this.readAgain());
   }
 
   /** Fetches a key's history. In a real cluster it comes with the values, which events leave out, and with a read. */
@@ -295,17 +295,14 @@ export class Cluster {
   }
 
   /** Reads the open key again. One request runs at a time, and all changes meanwhile share the next. */
-  async readAgain() {
+  readAgain() {
     const { reading } = this;
-    reading.isOutdated = true;
-    if (reading.isRunning) return;
-    reading.isRunning = true;
-    while (reading.isOutdated && !this.isLoggedOut) {
-      reading.isOutdated = false;
-      await this.loadVersions(reading.key);
-      await new Promise((done) => setTimeout(done, POLL));
-    }
-    reading.isRunning = false;
+    return (reading.next ??= reading.pause.then(() => {
+      reading.next = undefined;
+      const done = this.isLoggedOut ? undefined : this.loadVersions(reading.key);
+      reading.pause = Promise.allSettled([done]).then(() => new Promise((resume) => setTimeout(resume, POLL)));
+      return done;
+    }));
   }
 
   /** Takes the values of a key off the page, and out of the responses that are on their way. */

@@ -24,7 +24,7 @@ export class SettingChanges {
    * @param {boolean} isMoving whether partitions are moving, for which a change of N may wait after its response
    */
   wanted(current, isMoving) {
-    if (!this.#last && !isMoving) this.#asked = undefined;
+    if (!this.#last && (!isMoving || this.#asked?.n === current.n)) this.#asked = undefined;
     return this.#asked ?? current;
   }
 
