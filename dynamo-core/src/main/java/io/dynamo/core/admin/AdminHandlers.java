@@ -179,20 +179,21 @@ final class AdminHandlers {
     private CompletionStage<?> fillSiblings(AdminRequest request, AdminResponse.Siblings.Builder out) {
         ByteStore store = stores.apply(request.getStore(), answers);
         long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, /* isWrite= */ false);
-        return store.get(request.getGet(), RequestOptions.NONE, timeoutNanos).thenAccept(read -> {
-            out.setContext(read.context().toToken());
-            List<byte[]> siblings = TombstoneMetadata.applyTo(read);
-            List<byte[]> values = StoreContent.mergedDocument(siblings)
-                    .map(merged -> List.of(Document.CODEC.encode(merged)))
-                    .orElse(siblings);
-            for (byte[] value : values) {
-                if (EventFeed.isWithheld(value.length, values.size(), request.getWithValues())) {
-                    out.addWithheldBytes(value.length);
-                } else {
-                    out.addValues(UnsafeByteOperations.unsafeWrap(value));
-                }
-            }
-        });
+        return store.getTimed(request.getGet(), RequestOptions.NONE, timeoutNanos)
+                .thenAccept(read -> {
+                    out.setContext(read.siblings().context().toToken()).setEarliestMillis(read.earliestMillis());
+                    List<byte[]> siblings = TombstoneMetadata.applyTo(read.siblings());
+                    List<byte[]> values = StoreContent.mergedDocument(siblings)
+                            .map(merged -> List.of(Document.CODEC.encode(merged)))
+                            .orElse(siblings);
+                    for (byte[] value : values) {
+                        if (EventFeed.isWithheld(value.length, values.size(), request.getWithValues())) {
+                            out.addWithheldBytes(value.length);
+                        } else {
+                            out.addValues(UnsafeByteOperations.unsafeWrap(value));
+                        }
+                    }
+                });
     }
 
     /** Returns the next events for a dashboard page, and opens its feed on the first poll. */

@@ -6,13 +6,16 @@ import io.dynamo.api.Codec;
 import io.dynamo.api.Expiry;
 import io.dynamo.api.LimitExceededException;
 import io.dynamo.api.Option;
+import io.dynamo.api.ReadResult;
 import io.dynamo.api.RequestOptions;
 import io.dynamo.api.RequestOptions.Verb;
 import io.dynamo.internal.claim.ClaimCall.Change;
 import io.dynamo.internal.observe.Calls;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.Operation;
+import io.dynamo.internal.operation.TypedReadResult;
 import io.dynamo.internal.update.StoreWriter;
+import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.TimedRead;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -26,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Claims} and its asynchronous view: defines the change that each method makes. Thread-safe. */
@@ -64,6 +68,25 @@ public final class StoreClaims implements Claims {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Describes the claim of a read as JSON, for tools; empty if it has none. A claim outlasts its end by an allowance for
+     * wrong clocks that only the nodes know, so this blocks to ask one if the end has passed.
+     */
+    public static Optional<String> asJson(ReadResult<byte[]> result, UnaryOperator<String> quote) {
+        return stored(result.siblings()).map(claim -> {
+            TypedReadResult<byte[]> read = (TypedReadResult<byte[]>) result;
+            ByteStore store = read.store.bytes();
+            long millis = read.store.environment().runtime.wallMillis();
+            if (!claim.owner().isEmpty() && !claim.isHeldAt(millis)) {
+                long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, /* isWrite= */ false);
+                millis = store.getTimed(read.key, RequestOptions.NONE, timeoutNanos)
+                        .join()
+                        .earliestMillis();
+            }
+            return claim.toJson(millis, quote);
+        });
     }
 
     @Override

@@ -125,8 +125,7 @@ abstract class DataCommand implements Callable<Integer> {
 
     /** Returns the owner and the expiry of a claim as JSON; empty unless each sibling is a claim. */
     static Optional<String> claimAsJson(ReadResult<byte[]> read) {
-        return StoreClaims.stored(read.siblings())
-                .map(claim -> claim.toJson(System.currentTimeMillis(), JsonLines::quote));
+        return StoreClaims.asJson(read, JsonLines::quote);
     }
 
     /** Returns a record or a claim as one line of JSON; empty for plain values. */

@@ -140,6 +140,16 @@ class FixCommandsIT {
     }
 
     @Test
+    void get_showsAClaimAsHeld_whileTheClusterAllowsForWrongClocks() {
+        Claims seats = Claims.open(node, "late-seats");
+        assertThat(seats.claim("1", "ann", Option.expiresAt(Instant.now().minusSeconds(1))))
+                .isTrue();
+
+        assertThat(cluster.run("get late-seats 1").out()).contains("\"owner\":\"ann\"");
+        assertThat(seats.owner("1")).contains("ann");
+    }
+
+    @Test
     void getAndScan_showTheOwnerAndTheExpiryOfAClaim_orThatItIsFree() {
         Claims seats = Claims.open(node, "seats");
         seats.claim("{g}1", "ann\n");

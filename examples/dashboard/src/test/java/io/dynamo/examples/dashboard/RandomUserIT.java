@@ -113,8 +113,14 @@ class RandomUserIT extends PageFixture {
             api.post("/api/nodes", "");
             assertThat(page.waitForSelector("#health:has-text('handoff')")).isNotNull();
 
+            // As on an overloaded machine, a look takes longer than the second for which the checker remembers it.
+            page.evaluate("""
+                    const { send } = user;
+                    user.send = (url) => send(url).then((response) => new Promise((done) => setTimeout(done, 1100, response)));
+                    null""");
+
             List<Object> wrong = new ArrayList<>();
-            for (int look = 0; look < 100; look++) {
+            for (int look = 0; look < 15; look++) {
                 wrong.addAll((List<?>) page.evaluate("user.untrue(0)"));
             }
 

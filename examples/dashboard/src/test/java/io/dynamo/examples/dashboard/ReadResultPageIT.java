@@ -9,16 +9,20 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.Claims;
+import io.dynamo.api.DynamoConfig;
 import io.dynamo.api.DynamoNode;
 import io.dynamo.api.LocalCluster;
 import io.dynamo.api.Option;
 import io.dynamo.api.Store;
 import io.dynamo.api.cart.AddWinsCart;
+import io.dynamo.api.inspect.NodeInspector;
+import io.dynamo.client.DynamoClient;
 import io.dynamo.dashboard.Dashboard;
 import io.dynamo.json.Counters;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +50,8 @@ class ReadResultPageIT extends PageFixture {
 
     @BeforeAll
     static void start() {
-        cluster = DynamoNode.local(3, ApiClient.PATIENT.with("cluster.partitions", 4));
+        cluster = DynamoNode.local(
+                3, ApiClient.PATIENT.with("cluster.partitions", 4).with("clock.skew-max", "2s"));
         a = cluster.node("a");
         c = cluster.node("c");
         dashboard = Dashboard.of(a)
@@ -177,12 +182,42 @@ class ReadResultPageIT extends PageFixture {
         names.release("ada", "user-1");
         assertThat(result).hasText("{\"free\":true}");
         assertThat(page.locator("#panel")).not().containsText("expires at");
-        assertThat(names.claim("ada", "user-2", Option.expiresAfter(Duration.ofSeconds(6))))
+        assertThat(names.claim("ada", "user-2", Option.expiresAfter(Duration.ofSeconds(3))))
                 .isTrue();
         assertThat(result).containsText("user-2");
         assertThat(result).hasText("{\"free\":true}");
+        assertThat(names.owner("ada")).isEmpty();
         assertThat(served(page, "names", "ada")).doesNotContain("user-");
-        ApiClient.eventually().until(() -> names.owner("ada").isEmpty());
+    }
+
+    @Test
+    void result_isReadThroughTheMajority_whileTheKeysFirstReplicaIsIsolated() {
+        try (LocalCluster own = DynamoNode.local(
+                        3,
+                        ApiClient.PATIENT
+                                .with("transport.type", "grpc")
+                                .with("transport.grpc.port", 0)
+                                .with("storage.engine", "memory"));
+                DynamoClient client = DynamoClient.connect(DynamoConfig.empty()
+                        .with(
+                                "client.seeds",
+                                own.node("a")
+                                        .admin()
+                                        .members()
+                                        .members()
+                                        .getFirst()
+                                        .address()));
+                Dashboard viaClient = Dashboard.of(client).showValues("players").start(0)) {
+            players(own.node("a")).put("ada", new Player("ada@example.org", 1, 0), EVERYWHERE);
+            own.isolate(NodeInspector.of(own.node("a"))
+                    .place("players", "ada")
+                    .preferenceList()
+                    .getFirst());
+
+            Page page = TestBrowser.open(context, viaClient.port(), "/stores/players/#key=ada", new ArrayList<>());
+
+            assertThat(page.locator("#result")).containsText("ada@");
+        }
     }
 
     @Test

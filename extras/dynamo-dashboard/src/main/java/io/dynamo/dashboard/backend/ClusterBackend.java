@@ -87,6 +87,11 @@ public interface ClusterBackend extends AutoCloseable {
         return node(to).isPresent();
     }
 
+    /** Returns how many members a node cannot reach, if requests should avoid such a node. */
+    default long lostMembers(String id) {
+        return 0;
+    }
+
     default boolean isPaused(String id) {
         return false;
     }

@@ -11,6 +11,7 @@ import io.dynamo.proto.AdminRequest;
 import io.dynamo.proto.AdminRequest.Events;
 import io.dynamo.proto.AdminResponse;
 import io.dynamo.proto.AdminResponse.Batch;
+import io.dynamo.proto.MemberStatus;
 import io.dynamo.proto.NodeStatus;
 import java.time.Instant;
 import java.util.Comparator;
@@ -244,6 +245,15 @@ public final class InspectedCluster implements ClusterBackend {
     public String unreachableReason(String id) {
         Feed feed = feeds.get(id);
         return feed == null || feed.view.isPresent() ? "" : feed.problem.detail();
+    }
+
+    @Override
+    public long lostMembers(String id) {
+        return inspected(id).stream()
+                .flatMap(node -> node.view().getMembersList().stream())
+                .map(MemberStatus::getState)
+                .filter(state -> state != MemberStatus.State.UP && state != MemberStatus.State.SELF)
+                .count();
     }
 
     @Override

@@ -26,7 +26,9 @@ public final class ShownRead {
     /** A document with changes can be encoded only once it is stamped. This one is never stored. */
     private static final WriteId NO_WRITE = new WriteId(0, 1);
 
-    private final Instant now = Instant.now();
+    /** The time by which the cluster judges the expiry of claims. */
+    private final Instant now;
+
     private final Context context;
     private final List<String> texts;
     private final Optional<Document> document;
@@ -37,6 +39,7 @@ public final class ShownRead {
         List<byte[]> values =
                 read.getValuesList().stream().map(value -> value.toByteArray()).toList();
         List<byte[]> whole = read.getWithheldBytesCount() == 0 ? values : List.of();
+        this.now = Instant.ofEpochMilli(read.getEarliestMillis());
         this.context = Context.fromToken(read.getContext());
         this.document = StoreContent.mergedDocument(whole);
         this.claim = StoreClaims.stored(whole);

@@ -17,6 +17,7 @@ import io.dynamo.dashboard.model.RequestTrace;
 import io.dynamo.dashboard.model.Traces;
 import io.dynamo.dashboard.model.Version;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -155,7 +156,7 @@ public final class DataApi {
 
     /**
      * Returns the node to send a request to: the requested one, unless it is leaving; otherwise the first node of the
-     * key's preference list that accepts requests.
+     * key's preference list that accepts requests, and is not cut off from more members than another.
      */
     public String entryNode(String key, Optional<String> asked) {
         if (asked.isPresent()) {
@@ -168,7 +169,7 @@ public final class DataApi {
         }
         return ring.place(key).preferenceList().stream()
                 .filter(backend::serves)
-                .findFirst()
+                .min(Comparator.comparingLong(backend::lostMembers))
                 .orElseThrow(ClusterBackend::noNodeRunning);
     }
 
