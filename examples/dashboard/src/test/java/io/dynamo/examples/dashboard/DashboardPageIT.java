@@ -198,7 +198,7 @@ class DashboardPageIT extends PageFixture {
         assertThat(faults).isEmpty();
     }
 
-    /** Three nodes have no fallback, so three stories cannot be played. After a restart the page drops its old state. */
+    /** Three nodes have no fallback, so two stories cannot be played. After a restart the page drops its old state. */
     @Test
     void restartedDashboard_resetsThePage() {
         DashboardServer first = DashboardServer.start(InProcessCluster.open(3, "memory", DynamoConfig.empty()), 0);
