@@ -227,19 +227,25 @@ class ConcurrentCallsTest {
 
     @Test
     void eachCall_keepsItsOptions() {
+        // A batch could take the options of its first call, so each half is first once.
+        assertOptionsAreKept(key -> key.hashCode() % 2 != 0);
+        assertOptionsAreKept(key -> key.hashCode() % 2 == 0);
+    }
+
+    private static void assertOptionsAreKept(Predicate<String> isSpecial) {
         try (TestCluster cluster = loaded(3)) {
             AsyncStore<String> store = cluster.text("a").async();
-            Predicate<String> isOdd = key -> key.hashCode() % 2 != 0;
 
             List<WriteResult> puts = atOnce(
                     cluster,
-                    key -> isOdd.test(key)
+                    key -> isSpecial.test(key)
                             ? store.put(key, "v", Option.w(3), Option.expiresAfter(Duration.ofHours(1)))
                             : store.put(key, "v"));
-            List<ReadResult<String>> reads = atOnce(cluster, key -> store.get(key, Option.r(isOdd.test(key) ? 3 : 1)));
+            List<ReadResult<String>> reads =
+                    atOnce(cluster, key -> store.get(key, Option.r(isSpecial.test(key) ? 3 : 1)));
 
             for (int i = 0; i < KEYS.size(); i++) {
-                boolean hasOptions = isOdd.test(KEYS.get(i));
+                boolean hasOptions = isSpecial.test(KEYS.get(i));
                 assertThat(puts.get(i).acknowledged()).hasSizeGreaterThan(hasOptions ? 2 : 1);
                 assertThat(reads.get(i).answered()).hasSize(hasOptions ? 3 : 1);
                 assertThat(reads.get(i).expiresAt().isPresent()).isEqualTo(hasOptions);
