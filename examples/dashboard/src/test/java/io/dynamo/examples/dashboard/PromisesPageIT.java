@@ -45,7 +45,7 @@ class PromisesPageIT extends PageFixture {
 
     private void pressWhileTheFirstRequestWaits(String presses, String expected) {
         List<Route> held = new ArrayList<>();
-        page.route("**/api/cluster/config", held::add, new Page.RouteOptions().setTimes(1));
+        page.route("**/api/cluster/config", held::add);
         String[] setting = expected.split(" ");
 
         for (String press : presses.split(" ", -1)) {
@@ -54,11 +54,11 @@ class PromisesPageIT extends PageFixture {
 
         assertThat(page.locator(".tunable output")).hasText(setting);
         assertThat(page.locator(".tunable .pending")).hasCount(differences(setting));
-        page.waitForCondition(() -> !held.isEmpty());
-        page.waitForResponse(
-                response -> response.url().endsWith("/config")
-                        && response.request() != held.getFirst().request(),
-                held.getFirst()::resume);
+        // The first press has a request of its own, and the others share the next.
+        for (int request = 0; request < 2; request++) {
+            page.waitForCondition(() -> !held.isEmpty());
+            page.waitForResponse("**/api/cluster/config", held.removeFirst()::resume);
+        }
         assertThat(page.locator(".tunable .pending")).hasCount(0);
         assertThat(api.get("/api/cluster").at("/config"))
                 .hasToString("{\"n\":%s,\"r\":%s,\"w\":%s}".formatted((Object[]) setting));
