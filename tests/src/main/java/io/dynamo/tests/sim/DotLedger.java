@@ -295,9 +295,15 @@ final class DotLedger {
                 && attempts.stream()
                         .flatMap(version -> successorsOf(version).stream())
                         .filter(next -> !attempts.contains(next) && context.contains(next.dot()))
-                        .noneMatch(next -> firstRecordOf(next)
-                                .context()
-                                .contains(Dot.ofRetry(attempts.get(0).writeId())));
+                        .noneMatch(next -> hasDropped(
+                                firstRecordOf(next),
+                                Dot.ofRetry(attempts.getFirst().writeId())));
+    }
+
+    /** A coordinator that has only the retry keeps it, although its write may cover the first attempt. */
+    private static boolean hasDropped(VersionSet record, Dot dot) {
+        return record.context().contains(dot)
+                && record.versions().stream().noneMatch(version -> version.dot().equals(dot));
     }
 
     /** Returns the record in which the coordinator of a version stored it. */

@@ -133,13 +133,16 @@ final class WatchChecker {
                                 .anyMatch(version -> checker.ledger.isCurrentIn(context, version)));
     }
 
-    /** Replicas that never had the replaced first attempt of a write keep its retry, under the same context (ADR 0003). */
+    /**
+     * Replicas that never had the replaced first attempt of a write keep its retry (ADR 0003). The other siblings stay,
+     * unless the read also has a new write that replaces them.
+     */
     private boolean isKeptRetry(String value, List<String> siblings, CausalContext context) {
         return checker.history.exemptions.applies(
                 Exemption.EXECUTED_TWICE,
                 !store.equals(VirtualCluster.LWW_STORE)
-                        && siblings.containsAll(shown)
                         && context.covers(seen)
+                        && (siblings.containsAll(shown) || !seen.covers(context))
                         && checker.ledger.isOnlyFirstAttemptReplaced(name, TestValues.numberIn(name, value), context));
     }
 
