@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
@@ -81,9 +82,13 @@ public final class StoreClaims implements Claims {
             long millis = read.store.environment().runtime.wallMillis();
             if (!claim.owner().isEmpty() && !claim.isHeldAt(millis)) {
                 long timeoutNanos = store.timeoutNanos(RequestOptions.NONE, /* isWrite= */ false);
-                millis = store.getTimed(read.key, RequestOptions.NONE, timeoutNanos)
-                        .join()
-                        .earliestMillis();
+                try {
+                    millis = store.getTimed(read.key, RequestOptions.NONE, timeoutNanos)
+                            .join()
+                            .earliestMillis();
+                } catch (CompletionException e) {
+                    throw Failures.unchecked(Failures.unwrap(e));
+                }
             }
             return claim.toJson(millis, quote);
         });
