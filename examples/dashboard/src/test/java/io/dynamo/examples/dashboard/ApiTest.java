@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** The HTTP API on five real nodes. */
@@ -156,16 +157,14 @@ class ApiTest {
         Answer put = api.put("/api/data/parcel", "1");
 
         untilComplete(
-                put,
-                messages -> assertThat(took(message(messages, "write", "to", slow)))
-                        .isGreaterThan(110_000)
-                        .isGreaterThan(took(message(messages, "ack", "from", slow))));
+                put, messages -> assertThat(arrival(messages, "write", slow)).isGreaterThan(170_000));
     }
 
-    /** The forwarding node's own trace only estimates what the coordinator did. */
-    @Test
+    /** The forwarding node's own trace only estimates what the coordinator did. With the long delay, it tries another one. */
+    @ParameterizedTest
+    @ValueSource(ints = {80, 2_000})
     @Tag("deep")
-    void forwardedWrite_overASlowLink_showsTheDelayInItsTrace() {
+    void forwardedWrite_overASlowLink_showsTheDelayInItsTrace(int firstDelay) {
         List<String> list = api.get("/api/ring/key/letter").texts("/preferenceList");
         String outsider = list.get(4);
         String primaries = Json.write(list.subList(0, 3));
@@ -173,16 +172,17 @@ class ApiTest {
                 "/api/network",
                 "{\"from\": \"" + outsider + "\", \"to\": " + primaries + ", \"oneWay\": true, \"delayMillis\": 80}");
 
+        api.post(
+                "/api/network",
+                "{\"from\": \"" + outsider + "\", \"to\": \"" + list.getFirst()
+                        + "\", \"oneWay\": true, \"delayMillis\": " + firstDelay + "}");
+
         Answer put = api.put("/api/data/letter?node=" + outsider, "1");
 
+        String coordinator = put.text("/coordinator");
         untilComplete(put, messages -> {
-            JsonNode forward = message(messages, "forward", "from", outsider);
-            assertThat(took(forward))
-                    .isGreaterThan(70_000)
-                    .isGreaterThan(took(message(messages, "ack", "to", outsider)));
-            assertThat(message(messages, "write", "from", forward.at("/to").asString())
-                            .at("/at")
-                            .asInt())
+            assertThat(arrival(messages, "forward", coordinator)).isGreaterThan(70_000);
+            assertThat(message(messages, "write", "from", coordinator).at("/at").asInt())
                     .isGreaterThan(70_000);
         });
     }
@@ -245,6 +245,17 @@ class ApiTest {
     /** A trace is complete once all replicas have reported. */
     private static void untilComplete(Answer done, Consumer<JsonNode> messages) {
         eventually().untilAsserted(() -> messages.accept(trace(done)));
+    }
+
+    /** A message may be sent repeatedly, and to several nodes. Returns when a copy has first arrived at {@code node}. */
+    private static int arrival(JsonNode messages, String what, String node) {
+        return messages.valueStream()
+                .filter(message -> message.path("what").asString().equals(what)
+                        && message.path("to").asString().equals(node)
+                        && !message.path("lost").asBoolean())
+                .mapToInt(message -> message.at("/at").asInt() + took(message))
+                .min()
+                .orElseThrow(() -> new AssertionError(messages.toPrettyString()));
     }
 
     private static int took(JsonNode message) {
