@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each connection of a client uses its current TLS files. gRPC chooses the TLS provider once, so each gets its own JVM. */
-@Tag("deep")
+@Tag("nightly")
 class CertificateRenewalIT {
     @TempDir
     static Path folder;

@@ -121,7 +121,7 @@ class OddRequestsIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void everyAdminRequest_withAnOddField_isAnsweredOrRefused() {
         Map<AdminRequest.RequestCase, AdminRequest> kinds = new LinkedHashMap<>();
         Set<Message> requests = new LinkedHashSet<>(variants(about("b").build()));
@@ -140,7 +140,7 @@ class OddRequestsIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void everyCall_withAnOddField_isAnsweredOrRefused() {
         Stream.of(AdminGrpc.getServiceDescriptor(), KeyValueGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
@@ -149,7 +149,7 @@ class OddRequestsIT {
 
     /** A change that can be planned is not made: it would wait for a new node, or stop a member by right. */
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void everyChange_withAnOddField_isPlannedOrRefused() {
         for (var kind : ChangeRequest.Kind.getDescriptor().getValues()) {
             for (Message variant :

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes and clients use host names with an underscore, as Docker Compose makes them. */
-@Tag("deep")
+@Tag("nightly")
 class UnderscoreHostIT {
 
     @ParameterizedTest

@@ -83,7 +83,7 @@ class MemoryStorageEngineConcurrencyTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void engine_stressed_isLinearizable() {
         new StressOptions()
                 .iterations(ITERATIONS)

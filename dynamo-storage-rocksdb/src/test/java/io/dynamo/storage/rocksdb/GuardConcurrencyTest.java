@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests under concurrency that {@link NativeCallGuard} lets no call run while or after a native handle is closed. */
-@Tag("deep")
+@Tag("nightly")
 class GuardConcurrencyTest {
 
     private static final int ITERATIONS = Integer.getInteger("lincheck.iterations", 10);

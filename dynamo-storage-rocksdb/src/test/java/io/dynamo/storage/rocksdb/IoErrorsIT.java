@@ -45,7 +45,6 @@ class IoErrorsIT {
     private Path directory;
 
     @Test
-    @Tag("deep")
     void readErrors_onAllNodes_loseNothing() throws Exception {
         run(Scenario.PASSING);
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that deleted data gives its disk space back without further writes, from table files and from blob files. */
 @ParameterizedClass
 @ValueSource(ints = {8_000, 10_000})
-@Tag("deep")
+@Tag("nightly")
 class ReclaimerIT {
     private static final long ALL_BYTES = 16_000_000;
 

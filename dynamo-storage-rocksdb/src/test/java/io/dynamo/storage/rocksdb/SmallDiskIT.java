@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that compaction fits on a disk that has no room for a second copy of the data. */
-@Tag("deep")
+@Tag("nightly")
 class SmallDiskIT {
     private static final int DISK_BYTES = 128 << 20;
     private static final int PARTITIONS = 64;

@@ -48,7 +48,7 @@ class ChangeLogIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void changedZone_isSaidToBeIgnored() {
         try (LocalCluster cluster = DynamoNode.local(2, DynamoConfig.empty().with("transport.type", "grpc"));
                 CapturedLog log = new CapturedLog("io.dynamo.core")) {
@@ -69,7 +69,7 @@ class ChangeLogIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void join_afterAPurge_logsNoWarning() {
         SimulatedCluster cluster = SimulatedCluster.start(1, 3, SMALL);
         var notes = cluster.open("a").store("notes", Codec.utf8(), Reconciler.siblings());
@@ -86,7 +86,7 @@ class ChangeLogIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void nodeThatHasLeft_doesNotClaimToWaitForTheMembers() {
         SimulatedCluster cluster = SimulatedCluster.start(1, 4, SMALL);
         ClusterAdmin admin = cluster.open("d").admin();
@@ -102,7 +102,7 @@ class ChangeLogIT {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void silence_ofADepartedMember_logsNoWarning() {
         try (LocalCluster cluster = DynamoNode.local(3, DynamoConfig.empty().with("transport.type", "grpc"));
                 CapturedLog log = new CapturedLog("io.dynamo.core")) {

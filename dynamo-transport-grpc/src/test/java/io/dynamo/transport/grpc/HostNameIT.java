@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host name is resolved again at each attempt to connect. Faking host names needs a separate JVM. */
-@Tag("deep")
+@Tag("nightly")
 class HostNameIT {
 
     @TempDir

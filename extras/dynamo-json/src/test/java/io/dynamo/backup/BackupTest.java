@@ -214,7 +214,7 @@ class BackupTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void writesThatWaitAsHints_areWaitedFor_orTheFileNamesATimeBeforeThem() throws IOException {
         try (LocalCluster cluster =
                 cluster(3, "quorum.n", "1", "quorum.r", "1", "quorum.w", "1", "hints.rate", "32KiB")) {
@@ -259,7 +259,7 @@ class BackupTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void degraded_needsOnePrimary_evenIfTheStoreSetsPr() throws IOException {
         try (LocalCluster cluster = cluster(3, "stores.files.pr", "2")) {
             store(cluster.node("a"), "files").put("k", bytes("x"), Option.w(3));
@@ -381,7 +381,7 @@ class BackupTest {
     }
 
     @ParameterizedTest
-    @Tag("deep")
+    @Tag("nightly")
     @ValueSource(booleans = {false, true})
     void restore_ofACounter_whileNIsLowered_stops_andMergesWithAnUpdateWhenRunAgain(boolean isRaisedAgain)
             throws IOException {

@@ -37,7 +37,6 @@ class SerialOrderTest {
     private int pairs;
 
     @Test
-    @Tag("deep")
     @Tag("nightly")
     void everyPairOfCalls_givesASerialOrder_orADocumentedAnomaly(@TempDir Path directory) throws Exception {
         List<FieldType> types = RecordClasses.typesOfTier();

@@ -28,7 +28,6 @@ class WrongClocksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("deep")
     void clocksSetBack_behindACut_loseNoAdd(boolean restarts) {
         addUntilCompacted();
         cutOffFallbacks();

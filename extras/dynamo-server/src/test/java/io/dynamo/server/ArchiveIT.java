@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the archive that the build has written, as the server's README describes. */
 @EnabledOnOs(OS.LINUX)
-@Tag("deep")
+@Tag("nightly")
 class ArchiveIT {
 
     @Test

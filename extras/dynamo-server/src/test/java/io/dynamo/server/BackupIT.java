@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up five RocksDB nodes under load and during a restart, and restores the file into two memory nodes. */
-@Tag("deep")
+@Tag("nightly")
 class BackupIT {
     private static final int KEYS = 400;
     private static final int WRITES_BEFORE = 1_500;

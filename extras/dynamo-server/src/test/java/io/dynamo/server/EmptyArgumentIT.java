@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An empty name, as from a shell variable that is not set, never selects all stores, keys or members. */
-@Tag("deep")
+@Tag("nightly")
 class EmptyArgumentIT {
     private static CommandLineCluster cluster;
     private static Path backup;

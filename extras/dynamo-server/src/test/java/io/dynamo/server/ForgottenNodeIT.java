@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that nodes that were never closed do not keep the process alive, because their threads are daemons. */
-@Tag("deep")
+@Tag("nightly")
 class ForgottenNodeIT {
 
     private static final int NODES = 3;

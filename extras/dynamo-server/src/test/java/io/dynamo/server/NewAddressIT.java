@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes restart on their disks at other ports, and the others find them: on RocksDB and gRPC. */
-@Tag("deep")
+@Tag("nightly")
 class NewAddressIT {
 
     private static final int KEYS = 50;

@@ -2,7 +2,6 @@ package io.dynamo.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dynamo.testsupport.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Cuts the power of all nodes at once, while clients write. A kill alone proves nothing about disks, because the
  * operating system keeps what a process has written.
  */
-@Tag("deep")
 @Tag("nightly")
 class PowerLossIT {
 
-    private static final String[] IDS =
-            Stream.of("a", "b", "c").limit(Tier.size(1, 3)).toArray(String[]::new);
+    private static final String[] IDS = {"a", "b", "c"};
     private static final int WRITES_BEFORE_A_CUT = 300;
 
     @TempDir
@@ -28,7 +25,7 @@ class PowerLossIT {
 
     @Test
     void syncedWrites_powerCut_noneIsLost() {
-        assertThat(lostIn(Tier.size(1, 15))).isEmpty();
+        assertThat(lostIn(15)).isEmpty();
     }
 
     /** The control: it shows that the cut drops what was not synced. */

@@ -93,7 +93,7 @@ class SettingsTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void everyTypo_inAVariable_isRefusedByANode() {
         assertThat(Typo.allRelaxed())
                 .allMatch(typo -> Typo.isRefused(

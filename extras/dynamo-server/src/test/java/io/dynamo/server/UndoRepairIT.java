@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the same records unreadable on all replicas, and gets them back with the procedure of recovering.md. */
-@Tag("deep")
+@Tag("nightly")
 class UndoRepairIT {
     private static final List<String> IDS = List.of("a", "b", "c");
 

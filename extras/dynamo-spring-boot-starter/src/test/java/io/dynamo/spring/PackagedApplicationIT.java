@@ -20,7 +20,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 
 /** Starts an application in its own process, where no test framework runs. */
-@Tag("deep")
+@Tag("nightly")
 class PackagedApplicationIT {
     private static final String REFUSAL = "set dynamo.client.seeds";
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.dynamo.api.Dynamo;
 import io.dynamo.testsupport.ChildProcess;
-import io.dynamo.testsupport.Tier;
 import jakarta.servlet.ServletContext;
 import jakarta.websocket.server.ServerContainer;
 import jakarta.websocket.server.ServerEndpointConfig;
@@ -28,7 +27,6 @@ import org.springframework.web.context.WebApplicationContext;
  * For requests that follow one another, an application sees on two alternating instances, and on Jetty, what it would see with
  * Tomcat's own sessions. A seed reproduces the requests, but not the timing of asynchronous handlers.
  */
-@Tag("deep")
 @Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SessionLawIT {
@@ -63,7 +61,7 @@ class SessionLawIT {
     @Test
     void generatedHistories_lookAsWithTomcatsSessions() {
         long first = Long.getLong("dynamo.seed", new Random().nextLong());
-        int histories = Tier.size(10, 600);
+        int histories = 600;
         int requests = 0;
         List<String> differences = new ArrayList<>();
         for (int i = 0; i < histories; i++) {
@@ -89,7 +87,7 @@ class SessionLawIT {
         List<String> history = List.of("/stream?before=set:a:1&steps=flush");
         List<String> expected = play(history, tomcat);
 
-        for (int i = 0; i < Tier.size(30, 500); i++) {
+        for (int i = 0; i < 500; i++) {
             assertThat(play(history, dynamo)).isEqualTo(expected);
         }
     }

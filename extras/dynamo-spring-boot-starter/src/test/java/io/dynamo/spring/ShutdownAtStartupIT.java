@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 
-@Tag("deep")
+@Tag("nightly")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends a signal")
 class ShutdownAtStartupIT {
 

@@ -60,7 +60,7 @@ class TracingTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void httpRequest_exportsOneTrace_withItsCalls() throws Exception {
         try (var context = SpringApplication.run(
                 Traced.class,

@@ -27,7 +27,7 @@ class LocalPartitionTest {
     }
 
     @ParameterizedTest
-    @Tag("deep")
+    @Tag("nightly")
     @ValueSource(strings = {"in-process", "grpc", "portless"})
     void bothSides_write_andHaveSiblingsAfterHealing(String transport) {
         try (LocalCluster cluster = DynamoNode.local(4, PATIENT.with("transport.type", transport))) {
@@ -46,7 +46,7 @@ class LocalPartitionTest {
     }
 
     @ParameterizedTest
-    @Tag("deep")
+    @Tag("nightly")
     @ValueSource(booleans = {false, true})
     void heal_afterTheLinksWereLost_returnsWhenAllRunningNodesAreLinked(boolean isOneKilled) {
         try (LocalCluster cluster = DynamoNode.local(4, PATIENT)) {

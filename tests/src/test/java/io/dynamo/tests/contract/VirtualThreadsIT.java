@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application gives each task a virtual thread, and makes blocking calls. */
-@Tag("deep")
+@Tag("nightly")
 class VirtualThreadsIT {
     private static final int BURST = 10_000;
     private static final int WRITES_IN_FLIGHT_MAX = 1_000;

@@ -29,7 +29,7 @@ class LateRetrySimTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void deletedValue_whoseFirstCoordinatorReturnsLast_staysDeleted() {
         List<String> deleted = deleteWhileRetriesAreCutOff();
         restartLargeSide();

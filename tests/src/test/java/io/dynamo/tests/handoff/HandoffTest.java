@@ -58,7 +58,7 @@ class HandoffTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void overdueHint_goesToTheOtherPrimaries_andReachesItsTargetByAntiEntropy() {
         try (TestCluster cluster = TestCluster.of(4, "hints.max-age", "1h", "anti-entropy.interval", "1m")) {
             String key = held(cluster, "c");

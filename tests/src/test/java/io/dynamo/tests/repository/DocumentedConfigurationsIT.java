@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts a node from every HOCON block in the documents. A child process loads each file by its bare name from the
  * working directory, as a reader would. The tests of the Spring Boot starter run the YAML blocks.
  */
-@Tag("deep")
+@Tag("nightly")
 class DocumentedConfigurationsIT {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)(?:<!-- file: (\\S+) -->\\R)?```hocon\\R(.*?)```");

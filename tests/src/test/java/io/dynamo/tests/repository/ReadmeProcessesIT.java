@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the README from one node in memory to two processes on RocksDB and gRPC, with its files and commands. */
-@Tag("deep")
+@Tag("nightly")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReadmeProcessesIT {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node bounds the background work that it has in flight, however many lanes it has. */
-@Tag("deep")
+@Tag("nightly")
 class BackgroundBoundsTest {
 
     private static final int LANES = 64;

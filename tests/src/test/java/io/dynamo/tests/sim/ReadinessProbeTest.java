@@ -21,7 +21,7 @@ class ReadinessProbeTest extends GrowingCluster {
     private boolean isWriting = true;
 
     @ParameterizedTest
-    @Tag("deep")
+    @Tag("nightly")
     @ValueSource(ints = {3, 4, 5})
     void rolloutWithoutDisks_underWrites_losesNothing(int nodes) {
         // Recovery takes much longer than a restart.

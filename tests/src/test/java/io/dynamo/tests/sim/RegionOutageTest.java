@@ -76,7 +76,7 @@ class RegionOutageTest {
     /** The nodes work for some seconds every four hours, and are suspended in between. */
     @ParameterizedTest
     @CsvSource({"TWO, 200", "THREE, 80", "SITES, 20"})
-    @Tag("deep")
+    @Tag("nightly")
     void cutForADay_failsNoRequest_andEndsWithExactSums(Layout chosen, int millis) {
         start(chosen, millis, SMALL);
         cut(6, () -> {

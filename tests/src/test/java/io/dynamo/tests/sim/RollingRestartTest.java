@@ -39,7 +39,7 @@ class RollingRestartTest {
 
     @ParameterizedTest
     @CsvSource({"3, 1", "3, 2", "4, 3", "5, 4", "5, 5", "7, 6"})
-    @Tag("deep")
+    @Tag("nightly")
     void nodesWithoutDisks_restartedWhenReady_loseNothing(int nodes, long seed) {
         SimulationProfile calm = SimulationProfile.calm();
         SimulationProfile.Shape shape = calm.shape();

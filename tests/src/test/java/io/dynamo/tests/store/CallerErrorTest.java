@@ -60,7 +60,7 @@ class CallerErrorTest {
                 "watch",
                 "change members"
             })
-    @Tag("deep")
+    @Tag("nightly")
     void callerOutOfStack_harmsNoOtherCaller(String operation) throws InterruptedException {
         try (LocalCluster cluster = DynamoNode.local(1)) {
             Store<String> store = cluster.node("a").store("notes", TestCluster.TEXT, (one, other) -> one);

@@ -411,7 +411,7 @@ class TurnsSimTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void updates_takeTurns_whileTheirSequencerChanges() {
         start(3, MEMORY);
         List<String> first = cluster.ids();

@@ -50,7 +50,7 @@ class PurgeBacklogTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 20})
-    @Tag("deep")
+    @Tag("nightly")
     void backlogAfterAnAbsence_isPurged_withFewRecordsAndRequestsInFlight(int stores) {
         try (TestCluster cluster = expiring(6_000, 256, stores)) {
             cluster.kill("c");
@@ -103,7 +103,7 @@ class PurgeBacklogTest {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void memberThatIsConnectedButDoesNotAnswer_isReported_andDoesNotStopExpiry() {
         try (TestCluster cluster = expiring(6_000, 16, 1)) {
             // The member stops answering when the rounds have waited, so that all of them are due at once.

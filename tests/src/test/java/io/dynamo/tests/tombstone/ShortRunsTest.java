@@ -26,7 +26,7 @@ class ShortRunsTest {
             1, 1, DynamoConfig.empty().with("storage.engine", "rocksdb").with("cluster.partitions", 8));
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void aThousandShortRuns_leaveTheKeysUsable() {
         int runs = 1_000;
         for (int run = 1; run <= runs; run++) {

@@ -43,7 +43,6 @@ class ActionsPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void emptyKeyField_sendsNothing_andBlanksArePartOfAKey() {
         put("kept", "1", "v1");
         page.fill("#key", "");
@@ -57,7 +56,6 @@ class ActionsPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void doubleClick_actsOnce_evenIfTheFirstClickHasFinished_unlessItCounts() {
         Locator.DblclickOptions slowly = new Locator.DblclickOptions().setDelay(250);
         page.fill("#key", "twice");

@@ -27,7 +27,6 @@ class DataDirectoryIT {
     Path temporary;
 
     @Test
-    @Tag("deep")
     void data_ofARemovedNodeAndAfterCtrlC_isRemoved() throws IOException {
         try (ChildProcess demo = start(0)) {
             demo.awaitOutput("Ctrl-C stops");

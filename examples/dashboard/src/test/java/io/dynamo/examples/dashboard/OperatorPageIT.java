@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks what the operator's pages say about their token, and about members that are down. */
-@Tag("deep")
+@Tag("nightly")
 class OperatorPageIT extends PageFixture {
 
     private static final String TOKEN = "a-token-of-the-test";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the dashboard's first page with the nodes themselves. The dashboard asks node a. */
-@Tag("deep")
+@Tag("nightly")
 class OverviewPageIT extends PageFixture {
 
     private static final int KEYS = 40;

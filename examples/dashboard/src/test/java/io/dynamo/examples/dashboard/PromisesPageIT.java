@@ -30,7 +30,7 @@ class PromisesPageIT extends PageFixture {
     }
 
     @ParameterizedTest
-    @Tag("deep")
+    @Tag("nightly")
     @CsvSource({"r+ r- r-, 3 1 2", "w- r+ w+, 3 3 2"})
     void pressesOfRAndW_countFromThePendingValue(String presses, String expected) {
         pressWhileTheFirstRequestWaits(presses, expected);
@@ -69,7 +69,7 @@ class PromisesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void quorum_changesWhileTheFirstNodeIsIsolated() {
         api.post("/api/network", "{\"from\": [\"A\"], \"to\": [\"B\", \"C\", \"D\", \"E\"], \"cut\": true}");
 
@@ -79,7 +79,7 @@ class PromisesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void conflict_acrossAPartition_isResolvedOnlyAfterHealing() {
         List<String> list = api.get("/api/ring/key/apart").texts("/preferenceList");
         api.post(
@@ -107,7 +107,7 @@ class PromisesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void delete_thatReplacesNothing_keepsTheValue() {
         api.put("/api/data/kept", "1");
         openKey("kept", 1);
@@ -120,7 +120,7 @@ class PromisesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
+    @Tag("nightly")
     void unusualJson_isStoredAsTyped_upToTheLimitOfNesting() {
         List<String> values = List.of(nested(1_000), "1".repeat(1_200), "{\"" + "n".repeat(60_000) + "\":1}");
         for (String value : values) {

@@ -40,7 +40,6 @@ class QuorumApiTest {
     }
 
     @Test
-    @Tag("deep")
     void changeOfN_whileANodeIsDown_waitsForItsReturn() {
         api.post("/api/nodes/C/kill", "");
         Answer another = api.post("/api/cluster/config", "{\"r\": 1}");

@@ -10,7 +10,6 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.testsupport.Tier;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,18 +25,17 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a random user loose on the page: no action may cause an error, freeze a control, or make a sentence false. In the deep tier
- * the user waits for the page, so that a seed ({@code -Dseed=N}) takes much the same way each time. At night the user is hasty, and
- * the seed is the number of the day.
+ * Lets a random user loose on the page: no action may cause an error, freeze a control, or make a sentence false. The user is hasty,
+ * so a seed ({@code -Dseed=N}, by default the number of the day) need not take the same way twice.
  */
 @Tag("nightly")
 class RandomUserIT extends PageFixture {
-    private static final int ACTIONS = Integer.getInteger("actions", Tier.size(15, 500));
-    private static final long SEED = Long.getLong(
-            "seed", Tier.size(1, (int) LocalDate.now(ZoneOffset.UTC).toEpochDay()));
+    private static final int ACTIONS = Integer.getInteger("actions", 500);
+    private static final long SEED =
+            Long.getLong("seed", (int) LocalDate.now(ZoneOffset.UTC).toEpochDay());
 
     /** How long the user waits for the page before doing the next thing all the same. */
-    private static final Duration MAX_WAIT = Duration.ofMillis(Tier.size(5_000, 150));
+    private static final Duration MAX_WAIT = Duration.ofMillis(150);
 
     private static final Duration REDRAW = Duration.ofSeconds(15);
     private static final Duration FROZEN = Duration.ofSeconds(90);
@@ -59,7 +57,6 @@ class RandomUserIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     @Timeout(1_800)
     void randomActions_leaveThePageWorkingAndTrue() throws URISyntaxException {
         try (BrowserContext context = checkedContext()) {
@@ -102,7 +99,6 @@ class RandomUserIT extends PageFixture {
 
     /** The targets of handoffs then change from one poll to the next, so each request for the state sees other ones. */
     @Test
-    @Tag("nightly")
     void handoffsDuringAJoinWithACutLink_areThoseThatTheServerHasSent() throws URISyntaxException {
         try (DashboardServer own = DashboardServer.start(InProcessCluster.open(5, "memory", DynamoConfig.empty()), 0);
                 BrowserContext context = checkedContext()) {

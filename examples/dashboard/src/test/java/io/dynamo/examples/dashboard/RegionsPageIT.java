@@ -40,7 +40,6 @@ class RegionsPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void story_writesOnBothSidesOfTheCut_andLosesNothing() {
         DemoCluster cluster = InProcessCluster.open(Regions.NODES, "memory", CONFIG);
         try (DashboardServer own = DashboardServer.start(cluster, 0);

@@ -13,7 +13,6 @@ import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.dynamo.api.DynamoConfig;
-import io.dynamo.testsupport.Tier;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the guided stories of the page in a browser, on real nodes. The deep tier runs a sample. */
+/** Tests the guided stories of the page in a browser, on real nodes. */
 @Tag("nightly")
 class StoriesPageIT extends PageFixture {
 
@@ -34,16 +33,14 @@ class StoriesPageIT extends PageFixture {
 
     static Stream<Object[]> screens() {
         return Stream.of(
-                        new Object[] {1280, 800, ColorScheme.LIGHT},
-                        new Object[] {390, 844, ColorScheme.LIGHT},
-                        new Object[] {1280, 800, ColorScheme.DARK},
-                        new Object[] {1680, 1050, ColorScheme.LIGHT})
-                .limit(Tier.size(2, 4));
+                new Object[] {1280, 800, ColorScheme.LIGHT},
+                new Object[] {390, 844, ColorScheme.LIGHT},
+                new Object[] {1280, 800, ColorScheme.DARK},
+                new Object[] {1680, 1050, ColorScheme.LIGHT});
     }
 
     @ParameterizedTest
     @MethodSource("screens")
-    @Tag("deep")
     void firstStory_atEverySize_losesNothing(int width, int height, ColorScheme scheme) {
         try (BrowserContext context = browser.context(width, height, scheme, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -169,7 +166,6 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void staleRead_isOld_thenRepaired_thenOverlaps() {
         // Delayed messages would reach a shared cluster during the next test.
         try (DashboardServer own = fiveNodes();
@@ -209,7 +205,6 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void stepBack_showsTheSameVectorClocks_andTheMergeControls() {
         try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -227,7 +222,6 @@ class StoriesPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void firstScreen_writesAndCounts_untilTheTourStartsOnAHealthyCluster() {
         try (BrowserContext context = browser.context(1280, 720, ColorScheme.LIGHT, ReducedMotion.NO_PREFERENCE)) {
             Page page = TestBrowser.open(context, server.port(), faults);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 class TruthfulPageIT extends PageFixture {
 
     @Test
-    @Tag("deep")
     void siblings_areReadAsWritten_mergedAsShown_andDeleted() {
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
             Page page = open(context);
@@ -61,7 +60,6 @@ class TruthfulPageIT extends PageFixture {
     }
 
     @Test
-    @Tag("deep")
     void allPrimariesDown_nothingIsPromised_andOneWriteCountsAsOne() {
         ApiClient api = new ApiClient(server.port());
         try (BrowserContext context = browser.context(1280, 800, ColorScheme.LIGHT, ReducedMotion.REDUCE)) {
