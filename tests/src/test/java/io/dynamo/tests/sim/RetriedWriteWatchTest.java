@@ -27,6 +27,17 @@ class RetriedWriteWatchTest {
         assertThat(mayReturnAfterOverwriting(first)).isTrue();
     }
 
+        @Test
+    void overwrittenValue_mayReturn_ifTheCoordinatorOfTheOverwriteHadOnlyItsRetry() {
+        VersionSet overwritten = VersionSet.of(recordOf(first).context(), List.of(retry, successor));
+        ledger.enter("a", KEY, recordOf(first));
+        ledger.enter("b", KEY, recordOf(retry));
+        ledger.enter("b", KEY, overwritten);
+
+        assertThat(ledger.isOnlyFirstAttemptReplaced(KEY, 7, overwritten.context()))
+                .isTrue();
+    }
+
     @Test
     void overwrittenValue_mustNotReturn_ifTheOverwriteSawItsRetry() {
         assertThat(mayReturnAfterOverwriting(retry)).isFalse();
