@@ -109,6 +109,9 @@ public interface AsyncStore<V> {
      */
     CompletionStage<List<Entry<V>>> scan(String prefix, int limit, Option... options);
 
+    /** Counts the entries whose keys begin with a prefix; see {@link Store#count}. */
+    CompletionStage<Long> count(String prefix, Option... options);
+
     /** Reads many keys; see {@link Store#getAll}. Cancelling the returned stage stops further reads. */
     CompletionStage<BulkReadResult<V>> getAll(Collection<String> keys, Option... options);
 

@@ -13,6 +13,6 @@ public enum KeySpace {
     WRITE_IDS,
     /** Hints: writes stored for other nodes until these are reachable (Dynamo §4.6). */
     HINTS,
-    /** Digests of the records in the order of the Merkle trees (Dynamo §4.7). */
+    /** What follows from the records: their digests for the Merkle trees (Dynamo §4.7), queues, and index entries. */
     MERKLE
 }

@@ -133,6 +133,33 @@ public final class SlotTable {
         return slot < 0 || invisible.get(slot) ? NONE : slot;
     }
 
+    /** {@return all values at a path} They include those that lose to a concurrent one, and that a merge may uncover. */
+    public List<String> allValues(String path) {
+        int slot = search(path);
+        return slot < 0
+                ? List.of()
+                : slot(slot).cells().stream().map(Cell::value).toList();
+    }
+
+    /** {@return whether anything was added to the sum at a path, even if the total is 0} */
+    public boolean hasIncrements(String path) {
+        int slot = search(path);
+        return slot >= 0 && (slot(slot).base() != 0 || !slot(slot).shares().isEmpty());
+    }
+
+    /** {@return the names of all children of a path, visible or not} */
+    public List<String> allChildNames(String path) {
+        String prefix = path + "/";
+        List<String> names = new ArrayList<>();
+        int first = search(prefix);
+        for (int slot = first < 0 ? ~first : first; slot < size && path(slot).startsWith(prefix); slot++) {
+            if (path(slot).indexOf('/', prefix.length()) < 0) {
+                names.add(name(slot));
+            }
+        }
+        return names;
+    }
+
     /** {@return the first visible child, or {@link #NONE}} */
     public int firstChild(int slot) {
         return get(slot, FIRST_CHILD);

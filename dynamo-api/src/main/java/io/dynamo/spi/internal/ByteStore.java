@@ -67,6 +67,16 @@ public interface ByteStore {
     /** Records that an application has opened the store for claims, so that tools refuse to write other values. */
     default void declareClaims() {}
 
+    /** Makes the cluster index the documents by these top-level fields, unless it already does (ADR 0079). */
+    default void declareIndexes(List<String> fields) {}
+
+    /**
+     * Makes the cluster delete an index.
+     *
+     * @throws IllegalArgumentException if the store has no index of this field
+     */
+    void dropIndex(String field);
+
     /**
      * Returns how long an operation may take.
      *
@@ -193,6 +203,25 @@ public interface ByteStore {
      * @return the page; fails if a partition has too few replicas
      */
     CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos);
+
+    /**
+     * Reads one page of the entries that may match a query, in the order of a {@link #scan} of the whole store.
+     *
+     * @param declares whether to declare the index if the store has never had it, as after a drop of the store
+     * @param page empty for the first page, then {@link Page#next()} of the previous one
+     * @param leftNanos the remaining timeout
+     */
+    CompletableFuture<Page<Scanned>> find(
+            FieldQuery query, boolean declares, byte[] page, RequestOptions options, long leftNanos);
+
+    /**
+     * Counts one page of the entries that a {@link #scan} would read.
+     *
+     * @param page empty for the first page, then {@link Page#next()} of the previous one
+     * @param leftNanos the remaining timeout
+     * @return a page whose only item is that number
+     */
+    CompletableFuture<Page<Integer>> count(String prefix, byte[] page, RequestOptions options, long leftNanos);
 
     /**
      * A put or a delete.

@@ -29,6 +29,7 @@ import io.dynamo.internal.store.Stores;
 import io.dynamo.spi.Address;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -223,6 +224,12 @@ final class MembershipCodec {
                         .setMode(MODES.indexOf(store.mode()))
                         .setGeneration(store.generation())
                         .setForDocuments(store.isForDocuments())
+                        .addAllIndexes(store.indexes().entrySet().stream()
+                                .map(index -> Wire.IndexDefinition.newBuilder()
+                                        .setField(index.getKey())
+                                        .setNumber(index.getValue())
+                                        .build())
+                                .toList())
                         .setN(store.n())));
         Address address = heartbeat.address();
         if (address != null) {
@@ -274,10 +281,16 @@ final class MembershipCodec {
             if (Integer.compareUnsigned(store.getMode(), MODES.size()) >= 0) {
                 throw new IllegalArgumentException("mode " + store.getMode() + "; allowed: 0 to " + (MODES.size() - 1));
             }
+            SortedMap<String, Long> indexes = new TreeMap<>();
+            store.getIndexesList().forEach(index -> indexes.put(index.getField(), index.getNumber()));
             stores.put(
                     store.getName(),
                     new StoreDefinition(
-                            MODES.get(store.getMode()), store.getN(), store.getGeneration(), store.getForDocuments()));
+                            MODES.get(store.getMode()),
+                            store.getN(),
+                            store.getGeneration(),
+                            store.getForDocuments(),
+                            indexes));
         }
         return stores;
     }

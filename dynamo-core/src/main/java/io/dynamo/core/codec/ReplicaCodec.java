@@ -21,6 +21,7 @@ import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.BatchReplicaResponse;
+import io.dynamo.core.wire.ReplicaProtocol.CandidatesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchRequest;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinateBatchResponse;
 import io.dynamo.core.wire.ReplicaProtocol.CoordinatePutRequest;
@@ -40,7 +41,9 @@ import io.dynamo.core.wire.Sequencing;
 import io.dynamo.internal.ForeignText;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.FieldQuery;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -204,21 +207,21 @@ final class ReplicaCodec {
             Row.of(
                     MessageCase.SCAN,
                     ScanRequest.class,
-                    (out, scan) -> out.setScan(Wire.ScanRequest.newBuilder()
-                            .setStore(scan.store())
-                            .setPartition(scan.partition())
-                            .setAfter(wrap(scan.after()))
-                            .setPrefix(wrap(scan.prefix()))
-                            .setShareBytes(scan.shareBytes())
-                            .setDetail(DETAILS.indexOf(scan.detail()))),
+                    (out, scan) -> out.setScan(encode(scan)),
                     Wire.Envelope::getScan,
-                    in -> new ScanRequest(
-                            in.getStore(),
-                            in.getPartition(),
-                            in.getPrefix().toByteArray(),
-                            in.getAfter().toByteArray(),
-                            byNumber(DETAILS, in.getDetail(), ScanRequest.Detail.VALUES),
-                            in.getShareBytes())),
+                    ReplicaCodec::decode),
+            Row.of(
+                    MessageCase.CANDIDATES,
+                    CandidatesResponse.class,
+                    (out, found) -> out.setCandidates(Wire.CandidatesResponse.newBuilder()
+                            .addAllPositions(map(found.positions(), position -> wrap(position)))
+                            .setMore(found.more())
+                            .setLost(wrap(found.lost().toByteArray()))),
+                    Wire.Envelope::getCandidates,
+                    in -> new CandidatesResponse(
+                            map(in.getPositionsList(), position -> position.toByteArray()),
+                            in.getMore(),
+                            BitSet.valueOf(in.getLost().toByteArray()))),
             Row.of(
                     MessageCase.SCAN_RESPONSE,
                     ScanResponse.class,
@@ -351,6 +354,38 @@ final class ReplicaCodec {
                 byNumber(STATUSES, in.getStatus(), ReplicaAnswer.Status.FAILED),
                 Duration.ofNanos(in.getElapsedNanos()),
                 in.getDetail());
+    }
+
+    private static Wire.ScanRequest.Builder encode(ScanRequest scan) {
+        Wire.ScanRequest.Builder out = Wire.ScanRequest.newBuilder()
+                .setStore(scan.store())
+                .setPartition(scan.partition())
+                .setAfter(wrap(scan.after()))
+                .setPrefix(wrap(scan.prefix()))
+                .setShareBytes(scan.shareBytes())
+                .setRecordsMax(scan.recordsMax())
+                .setDetail(DETAILS.indexOf(scan.detail()));
+        scan.query()
+                .ifPresent(query -> out.setQuery(Wire.FieldQuery.newBuilder()
+                        .setField(query.field())
+                        .setJson(query.json())
+                        .setIncludesAbsent(query.includesAbsent())));
+        return out;
+    }
+
+    private static ScanRequest decode(Wire.ScanRequest in) {
+        Wire.FieldQuery query = in.getQuery();
+        return new ScanRequest(
+                in.getStore(),
+                in.getPartition(),
+                in.getPrefix().toByteArray(),
+                in.getAfter().toByteArray(),
+                byNumber(DETAILS, in.getDetail(), ScanRequest.Detail.VALUES),
+                in.getShareBytes(),
+                in.getRecordsMax(),
+                in.hasQuery()
+                        ? Optional.of(new FieldQuery(query.getField(), query.getJson(), query.getIncludesAbsent()))
+                        : Optional.empty());
     }
 
     private static Wire.KeyEntry encode(ScanResponse.Entry entry) {

@@ -1,13 +1,17 @@
 package io.dynamo.core.coordinator;
 
+import io.dynamo.core.index.Index;
 import io.dynamo.core.merkle.StoredDigest;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.replica.Replica;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.runtime.TimeSlice;
 import io.dynamo.core.versioning.StoredDocuments;
 import io.dynamo.core.versioning.VersionSet;
+import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.CandidatesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.core.wire.ReplicaProtocol.ScanResponse;
@@ -16,11 +20,13 @@ import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +82,40 @@ public final class LocalPage {
         page.countDown(/* failure= */ null);
     }
 
+    private static int recordsMax(ScanRequest request) {
+        return request.recordsMax() > 0 ? Math.min(request.recordsMax(), RECORDS_MAX) : RECORDS_MAX;
+    }
+
+    /**
+     * Answers a query from this node's index, for all partitions.
+     *
+     * @return an empty page of a scan if the index is not complete
+     * @throws StorageException if the index cannot be read
+     */
+    public static Message.Response candidates(NodeServices node, ScanRequest request) {
+        BitSet lost = new BitSet();
+        if (node.recovery().isAfterLoss()) {
+            IntStream.range(0, node.partitions())
+                    .filter(node.recovery()::hasLost)
+                    .forEach(lost::set);
+        }
+        byte[] after = Index.position(request.partition(), request.after());
+        // One position beyond the page shows that more follow.
+        var found = node.indexes().read(request.store(), request.query().orElseThrow(), after, recordsMax(request) + 1);
+        if (found.isEmpty()) {
+            return new ScanResponse(List.of(), /* more= */ true);
+        }
+        List<byte[]> page = new ArrayList<>();
+        long bytes = 0;
+        for (byte[] position : found.get()) {
+            if (page.size() < recordsMax(request) && bytes < BYTES_MAX) {
+                page.add(position);
+                bytes += position.length;
+            }
+        }
+        return new CandidatesResponse(page, page.size() < found.get().size(), lost);
+    }
+
     /** Returns the engine's key under which a scan finds a record. Pages are sorted by it. */
     static byte[] sortKey(ScanRequest request, byte[] key) {
         byte[] stored = StoredKey.engineKey(request.store(), request.partition(), key);
@@ -99,7 +139,7 @@ public final class LocalPage {
             Map.Entry<byte[], byte[]> stored = isPrimary && scan.hasNext() ? scan.next() : null;
             TimeSlice slice = services.startSlice();
             while ((stored != null || !staged.isEmpty())
-                    && entries.size() < RECORDS_MAX
+                    && entries.size() < recordsMax(request)
                     && bytes < BYTES_MAX
                     && slice.hasTime()) {
                 // Negative if the stored record is next, positive if the staged one is, and 0 if they have the same

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageRequest extends QuorumRequest {
 
-    private static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ScanRequest request;
     private final ReadPlan plan;

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 final class QuorumHold {
 
     /** How often a request that waits for primaries checks whether their links have returned. */
-    private static final long RELINK_CHECK_NANOS = 20_000_000;
+    static final long RELINK_CHECK_NANOS = 20_000_000;
 
     /** How long a read waits for a nearby holder that seems to be down, or whose answer is probably redundant. */
     private static final long HOLDER_NANOS = 50_000_000;
@@ -95,7 +95,7 @@ final class QuorumHold {
                 return Reason.NEW_OUTAGE;
             }
         }
-        if (awaitsHolders() && elapsedNanos < holderEndNanos(elapsedNanos)) {
+        if (isHeldByHolder(elapsedNanos)) {
             return Reason.HOLDER;
         }
         return elapsedNanos < extraReplicaEndNanos
@@ -104,6 +104,10 @@ final class QuorumHold {
                                 && !call.peer.id().equals(unresponsive))
                 ? Reason.EXTRA_REPLICA
                 : Reason.NONE;
+    }
+
+    boolean isHeldByHolder(long elapsedNanos) {
+        return awaitsHolders() && elapsedNanos < holderEndNanos(elapsedNanos);
     }
 
     /** Returns whether the request has been held for a missing primary, now or earlier. */

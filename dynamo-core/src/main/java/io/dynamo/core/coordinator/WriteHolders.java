@@ -90,7 +90,8 @@ final class WriteHolders {
         return r == 1 && w < list.primaryCount();
     }
 
-    private static boolean isSettled(PreferenceList list) {
+    /** Returns whether no node may hold writes for another. That is the same for all preference lists. */
+    static boolean isSettled(PreferenceList list) {
         for (Peer peer : list.peers()) {
             if (peer.wasCutOff() || !peer.handoffTargets().isEmpty()) {
                 return false;

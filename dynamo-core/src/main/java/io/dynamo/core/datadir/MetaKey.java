@@ -13,6 +13,9 @@ public record MetaKey(String name) {
     /** The latest incarnation of this node: the identity of one run, under which it creates versions. */
     public static final MetaKey INCARNATION = new MetaKey("incarnation");
 
+    /** A copy of {@link #INCARNATION} that only releases which maintain indexes write. */
+    public static final MetaKey INDEXED_BY = new MetaKey("indexed-by");
+
     /** The {@link StartupCheckpoint}, until all members have acknowledged it. */
     public static final MetaKey CHECKPOINT = new MetaKey("found");
 
@@ -52,7 +55,7 @@ public record MetaKey(String name) {
     /** By store, like {@link #STORE}: the definition with which it was used before any member had answered. */
     public static final MetaKey DEFERRED_STORE = new MetaKey("deferred-store/");
 
-    /** By store and generation: an application has opened it for documents through this node. */
+    /** By store and generation: an application has opened it for documents. A suffix declares or drops an index. */
     public static final MetaKey DOCUMENT_STORE = new MetaKey("document-store/");
 
     /** By store and generation: an application has opened it for claims through this node. */

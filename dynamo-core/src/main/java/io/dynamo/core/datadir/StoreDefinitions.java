@@ -1,11 +1,13 @@
 package io.dynamo.core.datadir;
 
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.core.config.NodeSettings;
 import io.dynamo.core.config.StoreDefinition;
 import io.dynamo.core.ring.Placement;
 import io.dynamo.core.ring.Ring;
 import io.dynamo.internal.runtime.NodeRuntime;
+import io.dynamo.spi.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Locale;
@@ -40,6 +42,8 @@ public final class StoreDefinitions {
     /** All definitions have to fit into one heartbeat. */
     private static final int STORES_MAX = 5_000;
 
+    private static final int INDEXES_MAX = 1_000;
+
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NodeSettings settings;
@@ -58,6 +62,7 @@ public final class StoreDefinitions {
     // Names with their generations. Not gossiped: tools ask all nodes, and recognize a store that has a claim anyway.
     private final Set<String> claimStores = new ConcurrentSkipListSet<>();
     private volatile BiConsumer<String, StoreDefinition> onDefined = (name, definition) -> {};
+    private volatile BiConsumer<String, StoreDefinition> onStored = (_, _) -> {};
 
     /**
      * Reads the stored definitions, and adds those of the configuration.
@@ -71,8 +76,12 @@ public final class StoreDefinitions {
         load(MetaKey.STORE, (name, stored) -> update(name, stored::merge));
         load(MetaKey.DEFERRED_STORE, (name, stored) -> deferred.merge(name, stored, StoreDefinition::merge));
         for (String key : meta.getAll(MetaKey.DOCUMENT_STORE).keySet()) {
-            String[] nameAndGeneration = key.split("/", -1);
-            update(nameAndGeneration[0], forDocuments(Long.parseLong(nameAndGeneration[1]))::merge);
+            // The key is name/generation, followed by /number/field for an index.
+            String[] parts = key.split("/", 4);
+            StoreDefinition stored = forDocuments(Long.parseLong(parts[1]));
+            update(
+                    parts[0],
+                    (parts.length < 4 ? stored : stored.withIndexNumber(parts[3], Long.parseLong(parts[2])))::merge);
         }
         claimStores.addAll(meta.getAll(MetaKey.CLAIM_STORE).keySet());
         settings.stores().forEach((name, store) -> define(name, store.definition()));
@@ -91,6 +100,11 @@ public final class StoreDefinitions {
     /** Sets the listener for definitions that this node makes itself. It runs before the store is used. */
     public void onDefined(BiConsumer<String, StoreDefinition> listener) {
         onDefined = listener;
+    }
+
+    /** Sets the listener for definitions that have become durable here. They may arrive in any order, on any thread. */
+    public void onStored(BiConsumer<String, StoreDefinition> listener) {
+        onStored = listener;
     }
 
     public StoreDefinition of(String name) {
@@ -275,6 +289,41 @@ public final class StoreDefinitions {
         decide(name, forDocuments(generation(name))::merge);
     }
 
+    /**
+     * Adds an index to a store's definition (ADR 0079).
+     *
+     * @throws IllegalArgumentException if there are too many indexes
+     */
+    public void declareIndex(String name, String field) {
+        if (!of(name).indexes().containsKey(field)
+                && known.values().stream()
+                                .mapToInt(store -> store.indexes().size())
+                                .sum()
+                        >= INDEXES_MAX) {
+            throw new IllegalArgumentException("cannot index " + name + " by " + DynamoException.escape(field)
+                    + ": the limit is " + INDEXES_MAX + " indexes, dropped ones included");
+        }
+        decide(name, before -> before.withIndex(field, /* exists= */ true));
+    }
+
+    /** Returns whether a store has had an index since it was last dropped, or was dropped, and so may have had one. */
+    public boolean hasHadIndexes() {
+        return known.values().stream().anyMatch(store -> !store.indexes().isEmpty() || store.generation() > 0);
+    }
+
+    /**
+     * Removes an index from a store's definition.
+     *
+     * @throws IllegalArgumentException if it has no such index
+     */
+    public void dropIndex(String name, String field) {
+        if (!of(name).hasIndex(field)) {
+            throw new IllegalArgumentException(DynamoException.escape("field = " + field
+                    + "; allowed: an indexed field of store " + name + ", which has " + of(name).indexedFields()));
+        }
+        decide(name, before -> before.withIndex(field, /* exists= */ false));
+    }
+
     /** Records that an application has opened a store for claims. This holds until the store is dropped. */
     public void declareClaims(String name) {
         String current = name + '/' + generation(name);
@@ -337,18 +386,25 @@ public final class StoreDefinitions {
 
     private void persist(String name) {
         StoreDefinition definition = of(name);
-        persist(MetaKey.STORE.of(key(name, definition)));
+        MetaKey documents = MetaKey.DOCUMENT_STORE.of(name + '/' + definition.generation());
+        WriteBatch batch = MetaKey.STORE.of(key(name, definition)).put(new byte[0]);
+        definition
+                .indexes()
+                .forEach((field, number) ->
+                        documents.of("/" + number + '/' + field).put(batch, new byte[0]));
+        persist(batch, () -> onStored.accept(name, definition));
         if (definition.isForDocuments()) {
-            persist(MetaKey.DOCUMENT_STORE.of(name + '/' + definition.generation()));
+            persist(documents);
         }
     }
 
-    /** Stores a definition and syncs it at once, because a later sync by another thread might not include it. */
     private void persist(MetaKey definition) {
-        meta.sync(
-                definition.put(new byte[0]),
-                () -> {},
-                failure -> runtime.schedule(RETRY_NANOS, () -> persist(definition)));
+        persist(definition.put(new byte[0]), () -> {});
+    }
+
+    /** Stores a definition and syncs it at once, because a later sync by another thread might not include it. */
+    private void persist(WriteBatch definition, Runnable stored) {
+        meta.sync(definition, stored, _ -> runtime.schedule(RETRY_NANOS, () -> persist(definition, stored)));
     }
 
     static String key(String name, StoreDefinition definition) {
@@ -357,7 +413,9 @@ public final class StoreDefinitions {
     }
 
     private static long hash(String name, StoreDefinition definition) {
-        String text = key(name, definition) + (definition.isForDocuments() ? "/documents" : "");
+        String text = key(name, definition)
+                + (definition.isForDocuments() ? "/documents" : "")
+                + (definition.indexes().isEmpty() ? "" : definition.indexes());
         return Ring.position(text.getBytes(StandardCharsets.UTF_8));
     }
 }

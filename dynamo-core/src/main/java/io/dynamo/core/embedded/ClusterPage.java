@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,6 +36,10 @@ final class ClusterPage {
     private static final int SECOND_TRIP_DIVISOR = 3;
 
     private static final int PARTITIONS_AT_ONCE = 16;
+
+    /** Many callers want only the first entries of a group, so its first page is small. */
+    private static final int FIRST_GROUP_RECORDS = 32;
+
     private static final int LARGE_RECORD_BYTES = LocalPage.BYTES_MAX / 4;
     // A share is the byte limit of one partition that is read ahead. This value requests a part of normal size.
     private static final int NO_SHARE = 0;
@@ -59,6 +64,7 @@ final class ClusterPage {
     // because a replica has to load such a record just to learn that it does not fit.
     private int window;
     private boolean isFirstPart = true;
+    private int partRecordsMax; // 0 for the replicas' own limit
     // The first part of each partition that was requested ahead.
     private final Map<Integer, CompletableFuture<PartitionPage>> prefetched = new TreeMap<>();
 
@@ -88,6 +94,12 @@ final class ClusterPage {
         this.lastPartition = firstPartition + start.size(partitions) - 1;
     }
 
+    /** Reads a page for a caller that may need few entries. */
+    CompletableFuture<ClusterPage> readForCaller(boolean isFirstPage) {
+        partRecordsMax = isFirstPage && KeyGroups.of(prefix) != null ? FIRST_GROUP_RECORDS : 0;
+        return read();
+    }
+
     CompletableFuture<ClusterPage> read() {
         // start.finished() is the number of the slice's partitions that need no more reading.
         return lastPartition < firstPartition // an empty slice
@@ -103,7 +115,11 @@ final class ClusterPage {
 
     /** Requests one part. {@code shareBytes} limits the size of a read-ahead; other reads pass {@code NO_SHARE}. */
     private CompletableFuture<PartitionPage> scan(int partition, byte[] after, int shareBytes) {
-        return node.requests().scan(new ScanRequest(store, partition, prefix, after, detail, shareBytes), plan);
+        return node.requests()
+                .scan(
+                        new ScanRequest(
+                                store, partition, prefix, after, detail, shareBytes, partRecordsMax, Optional.empty()),
+                        plan);
     }
 
     /**

@@ -48,6 +48,7 @@ import io.dynamo.spi.internal.ByteStore.Scanned;
 import io.dynamo.spi.internal.ByteStore.Sibling;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.FieldQuery;
 import io.dynamo.spi.internal.KeyGroups;
 import io.dynamo.spi.internal.TurnRefusal;
 import java.nio.ByteBuffer;
@@ -147,6 +148,16 @@ final class NodeByteStore implements ByteStore {
     @Override
     public void declareDocuments() {
         services.stores().declareDocuments(store);
+    }
+
+    @Override
+    public void declareIndexes(List<String> fields) {
+        fields.forEach(field -> services.stores().declareIndex(store, field));
+    }
+
+    @Override
+    public void dropIndex(String field) {
+        services.stores().dropIndex(store, field);
     }
 
     @Override
@@ -559,8 +570,33 @@ final class NodeByteStore implements ByteStore {
         long generation = services.stores().generation(store);
         return convertResult(
                 new ClusterPage(node, store, encodeKey(prefix), Detail.VALUES, plan, page, encodeKey(options.after()))
-                        .read(),
+                        .readForCaller(/* isFirstPage= */ page.length == 0),
                 read -> new Page<>(scanned(generation, read.entries), read.next),
+                () -> {});
+    }
+
+    @Override
+    public CompletableFuture<Page<Scanned>> find(
+            FieldQuery query, boolean declares, byte[] page, RequestOptions options, long leftNanos) {
+        checkMode();
+        if (declares && !services.stores().of(store).indexes().containsKey(query.field())) {
+            declareIndexes(List.of(query.field()));
+        }
+        ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
+        FindPage found = new FindPage(node, store, this, query, options, plan);
+        return convertResult(found.read(page, encodeKey(options.after())), Function.identity(), () -> {});
+    }
+
+    @Override
+    public CompletableFuture<Page<Integer>> count(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        checkMode();
+        ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
+        // A listing loads fewer records, but knows no prefix, and has another order.
+        Detail detail = prefix.isEmpty() && options.after().isEmpty() ? Detail.KEYS : Detail.VALUES;
+        return convertResult(
+                new ClusterPage(node, store, encodeKey(prefix), detail, plan, page, encodeKey(options.after())).read(),
+                read -> new Page<>(
+                        List.of((int) read.entries.stream().filter(this::exists).count()), read.next),
                 () -> {});
     }
 

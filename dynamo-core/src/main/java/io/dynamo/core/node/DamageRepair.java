@@ -96,7 +96,7 @@ final class DamageRepair {
      * Copies the readable data, and adds the owned partitions with losses to {@code incomplete}. The engine calls it.
      */
     private void salvage(StorageEngine.Sink sink, BitSet incomplete) {
-        incomplete.or(Salvage.copy(services.engine(), services.partitions(), sink));
+        incomplete.or(Salvage.copy(services.engine(), services.indexes(), services.partitions(), sink));
         incomplete.and(services.ownedIn(membership.state()));
         if (!incomplete.isEmpty()) {
             services.recovery().markDamagedAndPause(incomplete, sink);

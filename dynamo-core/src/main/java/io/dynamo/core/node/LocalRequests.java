@@ -17,10 +17,12 @@ import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.NodeServices;
 import io.dynamo.core.versioning.CausalContext;
 import io.dynamo.core.versioning.WriteCommand;
+import io.dynamo.core.wire.ReplicaProtocol.CandidatesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.operation.Failures;
 import io.dynamo.internal.operation.OperationLimit;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -199,6 +201,18 @@ public final class LocalRequests {
                 stuckLimitNanos(plan.timeoutNanos(), plan.isForClient()),
                 /* isWrite= */ false,
                 result -> lane.coordinator().scan(policy, request, plan, result));
+    }
+
+    /** Reads one page of the keys that may match the request's query. The result is empty if an index is not complete. */
+    public CompletableFuture<Optional<CandidatesResponse>> lookUp(ScanRequest request, ReadPlan plan) {
+        NodeLane lane = lanes.of(request.lanePartition(services.partitions()));
+        StorePolicy policy = lane.services().policy(request.store());
+        return runOn(
+                lane,
+                plan.timeoutNanos(),
+                stuckLimitNanos(plan.timeoutNanos(), plan.isForClient()),
+                /* isWrite= */ false,
+                result -> lane.coordinator().lookUp(policy, request, plan, result));
     }
 
     /**

@@ -32,6 +32,7 @@ record NodeLane(
         LaneServices services,
         LaneRouting routing,
         LaneData data,
+        IndexEntries indexEntries,
         Coordinator coordinator,
         KeyLongPolls longPolls,
         GroupLongPolls groups,

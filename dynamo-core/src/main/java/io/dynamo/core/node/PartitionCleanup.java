@@ -1,11 +1,14 @@
 package io.dynamo.core.node;
 
 import io.dynamo.api.inspect.NodeEvent.RecordChanged;
+import io.dynamo.core.index.Index;
 import io.dynamo.core.peer.LaneServices;
 import io.dynamo.core.replica.CommitBatch;
+import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
 import io.dynamo.core.runtime.TimeSlice;
+import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
@@ -26,6 +29,7 @@ final class PartitionCleanup implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionCleanup.class);
     private static final int RANGES_PER_COMMIT = 256;
+    private static final int INDEXED_BYTES_MAX = 128 << 10;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Sorts after all keys of the last possible partition, because store names are shorter than this. */
@@ -33,6 +37,7 @@ final class PartitionCleanup implements Runnable {
 
     private final LaneServices services;
     private final LaneData data;
+    private final IndexEntries indexEntries;
     private final OwnedPartitions owned;
     private final List<Integer> partitions;
     private final Runnable done;
@@ -40,11 +45,14 @@ final class PartitionCleanup implements Runnable {
     // Where to continue in the current partition; empty at its beginning.
     private byte[] nextKey = {};
     private boolean hasFailed;
+    // The ranges and the indexed records that the open commit deletes.
+    private int steps;
 
     /** Starts with the first of a lane's partitions; {@code done} runs when all deletions are committed. */
     PartitionCleanup(NodeLane lane, List<Integer> partitions, Runnable done) {
         this.services = lane.services();
         this.data = lane.data();
+        this.indexEntries = lane.indexEntries();
         this.owned = lane.ownership();
         this.partitions = partitions;
         this.done = done;
@@ -55,7 +63,7 @@ final class PartitionCleanup implements Runnable {
     public void run() {
         try {
             TimeSlice slice = services.startSlice();
-            for (int steps = 0;
+            for (steps = 0;
                     steps < RANGES_PER_COMMIT && partitionIndex < partitions.size() && slice.hasTime();
                     steps++) {
                 cleanNextStore(partitions.get(partitionIndex));
@@ -92,10 +100,42 @@ final class PartitionCleanup implements Runnable {
         StoredKey key = StoredKey.parse(record.getKey());
         byte[] range = StoredKey.storeRange(key.store(), partition);
         byte[] end = StoredKey.endOf(range);
-        if (!data.replica().owns(key)) {
+        if (data.replica().owns(key)) {
+            nextKey = end;
+        } else if (indexEntries.of(key.store()).isEmpty()) {
             delete(partition, range, end);
-            emitDeleted(key.bytes(), end);
+            nextKey = end;
+        } else {
+            deleteIndexed(key, end);
         }
+    }
+
+    /** Deletes the next records of a store together with their index entries, which are not sorted by partition. */
+    private void deleteIndexed(StoredKey first, byte[] end) {
+        CommitBatch batch = data.replica().batch();
+        watch(batch, first.partition());
+        try (StorageEngine.Scan scan = services.engine().scan(KeySpace.RECORDS, first.bytes(), end)) {
+            for (long bytes = 0; scan.hasNext(); ) {
+                if (bytes > INDEXED_BYTES_MAX) {
+                    steps = RANGES_PER_COMMIT;
+                    return;
+                }
+                Map.Entry<byte[], byte[]> record = scan.next();
+                StoredKey key = StoredKey.parse(record.getKey());
+                VersionSet set = RecordCodec.decode(key, record.getValue()).set();
+                for (Index index : indexEntries.of(key.store())) {
+                    index.termsOf(set)
+                            .forEach(term -> batch.writes()
+                                    .delete(KeySpace.MERKLE, index.entry(term, key, /* isOwned= */ true)));
+                }
+                batch.writes().delete(KeySpace.RECORDS, key.bytes()).delete(KeySpace.MERKLE, key.treeKey());
+                emitDeleted(key.bytes(), StoredKey.after(key.bytes()));
+                nextKey = StoredKey.after(key.bytes());
+                bytes += record.getValue().length;
+                steps++;
+            }
+        }
+        deleteQueuesIfUnowned(batch, first.partition());
         nextKey = end;
     }
 
@@ -109,10 +149,23 @@ final class PartitionCleanup implements Runnable {
     /** Deletes a range of records and their Merkle tree digests. Hints stay until they are delivered. */
     private void delete(int partition, byte[] from, byte[] to) {
         CommitBatch batch = data.replica().batch();
-        // MERKLE also holds the partition's queue of tombstones to purge, which sorts before the digests and is shared
-        // by all stores. So the range includes that queue only if the node owns the partition for no store.
-        byte[] merkleFrom = owned.contains(partition) ? from : StoredKey.partitionRange(partition);
-        batch.writes().deleteRange(KeySpace.RECORDS, from, to).deleteRange(KeySpace.MERKLE, merkleFrom, to);
+        batch.writes().deleteRange(KeySpace.RECORDS, from, to).deleteRange(KeySpace.MERKLE, from, to);
+        deleteQueuesIfUnowned(batch, partition);
+        watch(batch, partition);
+        emitDeleted(from, to);
+    }
+
+    /** All stores share the partition's queues of tombstones and expiring values. */
+    private void deleteQueuesIfUnowned(CommitBatch batch, int partition) {
+        if (!owned.contains(partition)) {
+            batch.writes()
+                    .deleteRange(
+                            KeySpace.MERKLE, StoredKey.partitionRange(partition), StoredKey.endOfQueues(partition));
+        }
+    }
+
+    private void watch(CommitBatch batch, int partition) {
+        indexEntries.onRangeDeletion(batch);
         batch.addFollower(isCommitLost -> {
             hasFailed |= isCommitLost;
             data.trees().forget(partition);

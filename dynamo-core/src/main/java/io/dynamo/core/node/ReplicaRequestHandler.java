@@ -13,6 +13,7 @@ import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
 import io.dynamo.core.coordinator.GroupLongPolls;
 import io.dynamo.core.coordinator.KeyLongPolls;
+import io.dynamo.core.coordinator.LocalPage;
 import io.dynamo.core.coordinator.TurnRefusedException;
 import io.dynamo.core.coordinator.WritePlan;
 import io.dynamo.core.datadir.MetaKey;
@@ -346,6 +347,14 @@ final class ReplicaRequestHandler {
     }
 
     private void scan(Caller caller, ScanRequest request) {
+        if (request.query().isPresent()) {
+            try {
+                caller.reply(LocalPage.candidates(services.node(), request));
+            } catch (StorageException e) {
+                caller.reject(e);
+            }
+            return;
+        }
         if (rejectIfRecovering(caller, request.partition())) {
             return;
         }

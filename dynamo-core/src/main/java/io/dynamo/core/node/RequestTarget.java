@@ -2,6 +2,7 @@ package io.dynamo.core.node;
 
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,10 @@ record RequestTarget(int partition, @Nullable StoredKey key) {
             return null;
         }
         int partition = ((Message.PartitionRequest) request).partition();
-        return partition < 0 || partition >= partitions ? null : new RequestTarget(partition, null);
+        if (partition < 0 || partition >= partitions) {
+            return null;
+        }
+        return new RequestTarget(
+                request instanceof ScanRequest scan ? scan.lanePartition(partitions) : partition, null);
     }
 }

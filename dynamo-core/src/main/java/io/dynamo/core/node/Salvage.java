@@ -1,7 +1,10 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.index.Index;
+import io.dynamo.core.index.Indexes;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.merkle.StoredDigest;
+import io.dynamo.core.replica.HintCodec;
 import io.dynamo.core.replica.RecordCodec;
 import io.dynamo.core.replica.StoredRecord;
 import io.dynamo.core.ring.StoredKey;
@@ -17,17 +20,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies everything that is still readable from a damaged storage engine, and finds the partitions that lose records.
- * Merkle tree digests are recomputed, so that anti-entropy sees which records are missing.
+ * Merkle tree digests are recomputed, so that anti-entropy sees which records are missing, and so are index entries.
  *
  * <p>Runs on the thread of {@link StorageEngine#rebuild}.
  */
 final class Salvage {
 
     private final StorageEngine engine;
+    private final Indexes indexes;
     private final StorageEngine.Sink sink;
     private final BitSet incomplete = new BitSet();
 
-    private Salvage(StorageEngine engine, StorageEngine.Sink sink) {
+    private Salvage(StorageEngine engine, Indexes indexes, StorageEngine.Sink sink) {
+        this.indexes = indexes;
         this.engine = engine;
         this.sink = sink;
     }
@@ -38,11 +43,11 @@ final class Salvage {
      * @return the partitions that may have lost records
      * @throws StorageException if the node's own state is damaged, or if anything fails for a reason other than damage
      */
-    static BitSet copy(StorageEngine engine, int partitions, StorageEngine.Sink sink) {
+    static BitSet copy(StorageEngine engine, Indexes indexes, int partitions, StorageEngine.Sink sink) {
         try (StorageEngine.Scan scan = engine.scan(KeySpace.META, new byte[0], null)) {
             scan.forEachRemaining(entry -> sink.put(KeySpace.META, entry.getKey(), entry.getValue()));
         }
-        Salvage salvage = new Salvage(engine, sink);
+        Salvage salvage = new Salvage(engine, indexes, sink);
         for (int partition = 0; partition < partitions; partition++) {
             salvage.copyPartition(partition);
         }
@@ -53,9 +58,9 @@ final class Salvage {
         byte[] start = StoredKey.partitionRange(partition);
         byte[] digests = StoredKey.firstDigestKey(partition);
         byte[] end = StoredKey.endOfPartition(partition);
-        copyRange(KeySpace.HINTS, start, end);
+        scan(KeySpace.HINTS, start, end, (key, hint) -> copyHint(StoredKey.parse(key), hint));
         copyRange(KeySpace.WRITE_IDS, start, end);
-        copyRange(KeySpace.MERKLE, start, digests); // only the purge queues, which sort before the digests
+        copyRange(KeySpace.MERKLE, start, StoredKey.endOfQueues(partition));
         if (!scan(KeySpace.RECORDS, start, end, (key, record) -> copyRecord(StoredKey.parse(key), record))) {
             incomplete.set(partition);
             // A scan cannot get past a damaged block, but the digests list the records after it.
@@ -81,6 +86,18 @@ final class Salvage {
         }
     }
 
+    private void copyHint(StoredKey key, byte[] hint) {
+        sink.put(KeySpace.HINTS, key.bytes(), hint);
+        read(() -> HintCodec.decode(key, hint)).ifPresent(decoded -> addEntries(key, decoded, /* isOwned= */ false));
+    }
+
+    private void addEntries(StoredKey key, StoredRecord record, boolean isOwned) {
+        for (Index index : indexes.of(key.store())) {
+            index.termsOf(record.set())
+                    .forEach(term -> sink.put(KeySpace.MERKLE, index.entry(term, key, isOwned), Index.NOTHING));
+        }
+    }
+
     private void copyIfReadable(StoredKey key) {
         read(() -> engine.get(KeySpace.RECORDS, key.bytes())).ifPresent(record -> copyRecord(key, record));
     }
@@ -92,6 +109,7 @@ final class Salvage {
             return;
         }
         sink.put(KeySpace.RECORDS, key.bytes(), bytes);
+        addEntries(key, record.get(), /* isOwned= */ true);
         Digest digest = record.get().digest(key);
         if (!digest.equals(Digest.NONE)) {
             sink.put(

@@ -1,5 +1,6 @@
 package io.dynamo.core.node;
 
+import io.dynamo.core.index.Index;
 import io.dynamo.core.replica.CommitBatch;
 import io.dynamo.core.ring.StoredKey;
 import io.dynamo.core.runtime.Lane;
@@ -13,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the requests, records, hints and Merkle trees of dropped stores in the partitions of one {@link Lane}
+ * Deletes the requests, records, hints, Merkle trees and indexes of dropped stores in the partitions of one {@link Lane}
  * (ADR 0057). It runs only on that lane.
  *
  * @param done runs when the deletion is durable
@@ -39,6 +40,11 @@ record StoreDeletion(NodeLane lane, Set<String> stores, List<Integer> partitions
                 byte[] range = StoredKey.storeRange(store, partition);
                 List.of(KeySpace.RECORDS, KeySpace.HINTS, KeySpace.MERKLE)
                         .forEach(space -> batch.writes().deleteRange(space, range, StoredKey.endOf(range)));
+            }
+        }
+        for (String store : stores) {
+            if (!lane.indexEntries().of(store).isEmpty()) {
+                Index.delete(batch.writes(), Index.storeRange(store));
             }
         }
         batch.requireDurability(Durability.SYNC);

@@ -50,6 +50,11 @@ public final class CommitBatch {
         return writes;
     }
 
+    /** Returns whether a write of this batch is acknowledged before the commit has ended. */
+    public boolean hasBufferedWrites() {
+        return bufferedWrites > 0;
+    }
+
     public void addFollower(Follower follower) {
         followers.add(follower);
     }

@@ -118,6 +118,16 @@ public final class StoredKey {
         return new byte[] {(byte) (partition >>> 8), (byte) partition, 1};
     }
 
+    /** Returns the first key after a partition's {@link Queue}s. */
+    public static byte[] endOfQueues(int partition) {
+        return new byte[] {(byte) (partition >>> 8), (byte) partition, 0, 2};
+    }
+
+    /** Returns the prefix of all indexes in {@code KeySpace.MERKLE}, between the first queues and the first digests. */
+    public static byte[] indexRange() {
+        return endOfQueues(0);
+    }
+
     /** The queues of records that need cleanup later. Their keys begin with {@code [partition][0][mark]}. */
     public enum Queue {
         /** Records with a value that expires. */

@@ -64,6 +64,7 @@ public sealed interface Message {
                     ReplicaProtocol.CoordinateBatchResponse,
                     ReplicaProtocol.CoordinatePutResponse,
                     ReplicaProtocol.ScanResponse,
+                    ReplicaProtocol.CandidatesResponse,
                     ReplicaProtocol.Rejection,
                     MembershipProtocol.ProbeResponse,
                     MerkleProtocol.CompareTreesResponse,

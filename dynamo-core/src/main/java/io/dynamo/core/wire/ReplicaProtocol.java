@@ -9,6 +9,8 @@ import io.dynamo.core.versioning.Dot;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.versioning.WriteCommand;
 import io.dynamo.spi.internal.ByteStore.Fate;
+import io.dynamo.spi.internal.FieldQuery;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -311,10 +313,30 @@ public final class ReplicaProtocol {
      * @param after the last key of the previous page; empty for the first page
      * @param shareBytes for a prefetched page, its share of the caller's memory budget; 0 for no limit. If the page is
      *     larger, the replica responds without entries
+     * @param recordsMax the most records of the page; 0 for the replica's own limit
+     * @param query asks for a {@link CandidatesResponse} instead, from this partition and key to the end of the ring. A
+     *     node without a complete index responds with a page all the same
      */
     @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-    public record ScanRequest(String store, int partition, byte[] prefix, byte[] after, Detail detail, int shareBytes)
+    public record ScanRequest(
+            String store,
+            int partition,
+            byte[] prefix,
+            byte[] after,
+            Detail detail,
+            int shareBytes,
+            int recordsMax,
+            Optional<FieldQuery> query)
             implements Message.StoreRequest {
+        public ScanRequest(String store, int partition, byte[] prefix, byte[] after, Detail detail, int shareBytes) {
+            this(store, partition, prefix, after, detail, shareBytes, /* recordsMax= */ 0, Optional.empty());
+        }
+
+        /** Returns the partition whose lane serves this request. Any lane can answer a query, so queries are spread. */
+        public int lanePartition(int partitions) {
+            return query.map(asked -> Math.floorMod(asked.json().hashCode(), partitions))
+                    .orElse(partition);
+        }
 
         /** What a page shows of each record. The order is part of the protocol: append, never reorder. */
         public enum Detail {
@@ -324,6 +346,22 @@ public final class ReplicaProtocol {
             VERSIONS,
             /** The versions with their values, in the order of the keys. */
             VALUES
+        }
+    }
+
+    /**
+     * Lists the keys of records and hints that may match a query (ADR 0079).
+     *
+     * @param positions each key after its partition in two bytes, in ascending order
+     * @param more whether further keys follow the last one
+     * @param lost the partitions that may lack data, for which this response does not count
+     */
+    public record CandidatesResponse(List<byte[]> positions, boolean more, BitSet lost) implements Message.Response {
+        public CandidatesResponse {
+            positions = List.copyOf(positions);
+            if ((more && positions.isEmpty()) || positions.stream().anyMatch(one -> one.length <= Character.BYTES)) {
+                throw new IllegalArgumentException("a page of candidates lacks a key");
+            }
         }
     }
 

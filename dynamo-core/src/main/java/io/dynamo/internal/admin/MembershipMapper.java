@@ -12,11 +12,13 @@ import io.dynamo.api.admin.StoreQuorum;
 import io.dynamo.api.admin.StoreView;
 import io.dynamo.proto.ChangeRequest;
 import io.dynamo.proto.ClusterStatus;
+import io.dynamo.proto.IndexStatus;
 import io.dynamo.proto.MembershipMember;
 import io.dynamo.proto.Mode;
 import io.dynamo.proto.PartitionMove;
 import io.dynamo.proto.StoreSettings;
 import io.dynamo.spi.internal.RestoreLimits;
+import java.util.List;
 
 /** Converts members, stores and changes of the cluster, between the API and protobuf. */
 public final class MembershipMapper {
@@ -197,6 +199,17 @@ public final class MembershipMapper {
     public static boolean isDocumentStore(ClusterStatus status, String name) {
         return status.getNodesList().stream()
                 .anyMatch(node -> node.getDocumentStoresList().contains(name));
+    }
+
+    /** Returns the fields by which any node that has answered indexes a store, sorted. */
+    public static List<String> indexedFields(ClusterStatus status, String name) {
+        return status.getNodesList().stream()
+                .flatMap(node -> node.getIndexesList().stream())
+                .filter(index -> index.getStore().equals(name))
+                .map(IndexStatus::getField)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns whether a member that has answered knows that an application has opened a store for claims. */

@@ -7,10 +7,13 @@ import io.dynamo.internal.operation.Call;
 import io.dynamo.internal.operation.Operation;
 import io.dynamo.internal.operation.Step;
 import io.dynamo.internal.operation.StoreHandle;
+import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Page;
 import io.dynamo.spi.internal.ByteStore.Scanned;
+import io.dynamo.spi.internal.FieldQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +44,33 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
         RequestOptions given = RequestOptions.of(Verb.SCAN, options);
         return new Pages<>(
                 store, Verb.SCAN, prefix, given, (start, nanos) -> store.bytes().scan(prefix, start, given, nanos));
+    }
+
+    /** Returns the pages of the entries that may match a query. {@code declares} is that of {@link ByteStore#find}. */
+    public static Pages<Scanned> ofFind(StoreHandle<?> store, FieldQuery query, boolean declares, Option... options) {
+        RequestOptions given = RequestOptions.of(Verb.SCAN, options);
+        return new Pages<>(
+                store,
+                Verb.SCAN,
+                "",
+                given,
+                (start, nanos) -> store.bytes().find(query, declares, start, given, nanos));
+    }
+
+    /** Prepares the count of the entries with a prefix. */
+    public static Call<Long> count(StoreHandle<?> store, String prefix, Option... options) {
+        RequestOptions given = RequestOptions.of(Verb.SCAN, options);
+        Pages<Integer> pages = new Pages<>(
+                store, Verb.SCAN, prefix, given, (start, nanos) -> store.bytes().count(prefix, start, given, nanos));
+        Operation<Long> count = pages.operation();
+        return new Call<>(count, () -> sum(pages.source, FIRST_PAGE, count.timeoutNanos, 0));
+    }
+
+    private static Step<Long> sum(Source<Integer> counts, byte[] start, long timeoutNanos, long before) {
+        return Step.await(counts.page(start, timeoutNanos), page -> {
+            long sum = before + page.items().getFirst();
+            return isLast(page) ? new Step.Done<>(sum) : sum(counts, page.next(), timeoutNanos, sum);
+        });
     }
 
     public <R> Operation<R> operation() {
@@ -80,14 +110,19 @@ public record Pages<T>(StoreHandle<?> store, Verb verb, String prefix, RequestOp
                                 new Page<>(page.items().stream().map(convert).toList(), page.next()))));
     }
 
-    /** Collects the first items, in the steps of one operation. */
-    public <E> Step<List<E>> collect(Operation<?> operation, int limit, Function<T, E> convert) {
+    /** Collects the first items that {@code convert} keeps, in the steps of one operation. */
+    public <E> Step<List<E>> collect(Operation<?> operation, int limit, Function<T, Optional<E>> convert) {
         return collect(FIRST_PAGE, operation.timeoutNanos, limit, convert, new ArrayList<>());
     }
 
-    private <E> Step<List<E>> collect(byte[] start, long timeoutNanos, int limit, Function<T, E> convert, List<E> all) {
+    private <E> Step<List<E>> collect(
+            byte[] start, long timeoutNanos, int limit, Function<T, Optional<E>> convert, List<E> all) {
         return Step.await(source.page(start, timeoutNanos), page -> {
-            page.items().stream().limit(limit - all.size()).map(convert).forEach(all::add);
+            page.items().stream()
+                    .map(convert)
+                    .flatMap(Optional::stream)
+                    .limit(limit - all.size())
+                    .forEach(all::add);
             return isLast(page) || all.size() == limit
                     ? new Step.Done<>(all)
                     : collect(page.next(), timeoutNanos, limit, convert, all);

@@ -14,6 +14,7 @@ import io.dynamo.spi.internal.ByteStore.Page;
 import io.dynamo.spi.internal.ByteStore.Scanned;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.FieldQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,16 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     @Override
     public void declareDocuments() {
         bytes.declareDocuments();
+    }
+
+    @Override
+    public void declareIndexes(List<String> fields) {
+        bytes.declareIndexes(fields);
+    }
+
+    @Override
+    public void dropIndex(String field) {
+        bytes.dropIndex(field);
     }
 
     @Override
@@ -121,6 +132,17 @@ record ServedStore(Environment environment, ByteStore bytes, String name, Execut
     @Override
     public CompletableFuture<Page<Scanned>> scan(String prefix, byte[] page, RequestOptions options, long leftNanos) {
         return read(Verb.SCAN, prefix, options, () -> bytes.scan(prefix, page, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<Page<Scanned>> find(
+            FieldQuery query, boolean declares, byte[] page, RequestOptions options, long leftNanos) {
+        return read(Verb.SCAN, "", options, () -> bytes.find(query, declares, page, options, leftNanos));
+    }
+
+    @Override
+    public CompletableFuture<Page<Integer>> count(String prefix, byte[] page, RequestOptions options, long leftNanos) {
+        return read(Verb.SCAN, prefix, options, () -> bytes.count(prefix, page, options, leftNanos));
     }
 
     private <T> CompletableFuture<T> read(

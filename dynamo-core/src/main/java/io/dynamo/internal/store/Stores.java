@@ -25,6 +25,7 @@ import io.dynamo.proto.ClusterStatus;
 import io.dynamo.spi.internal.ByteStore;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -43,6 +44,9 @@ public final class Stores {
     public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     final Watches watches;
+    /** The indexes that this node or client has declared, as store/generation/field. */
+    final Set<String> declaredIndexes = ConcurrentHashMap.newKeySet();
+
     public final Environment environment;
     private final FailedUpdates failedUpdates = new FailedUpdates();
     private final BiFunction<String, StoreMode, ByteStore> openByteStore;

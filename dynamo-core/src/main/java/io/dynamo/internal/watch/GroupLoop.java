@@ -176,11 +176,13 @@ final class GroupLoop {
     private final class Scan {
         final Set<String> keysNotYetFound = keys.activeNames();
         byte[] nextPage = {}; // empty before the first page and after the last
+        // Counts the small first page and the second one as one.
         int pages;
+        int requests;
         int keysFound;
 
         CompletableFuture<Page<Scanned>> requestPage() {
-            pages++;
+            pages = Math.max(1, requests++);
             return store.bytes()
                     .scan(prefix, nextPage, scanOptions, store.bytes().timeoutNanos(scanOptions, false));
         }

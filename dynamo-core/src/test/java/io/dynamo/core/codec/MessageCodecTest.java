@@ -190,6 +190,7 @@ class MessageCodecTest {
         addAdministration(samples);
         samples.addAll(ReadSamples.ofGroups());
         samples.addAll(ReadSamples.ofAClaim());
+        samples.addAll(ReadSamples.ofALookUp());
         return samples;
     }
 

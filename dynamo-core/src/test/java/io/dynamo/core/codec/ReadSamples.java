@@ -10,11 +10,15 @@ import static java.util.Optional.empty;
 import io.dynamo.core.merkle.Digest;
 import io.dynamo.core.versioning.VersionSet;
 import io.dynamo.core.wire.Message;
+import io.dynamo.core.wire.ReplicaProtocol.CandidatesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.GetReplicaResponse;
 import io.dynamo.core.wire.ReplicaProtocol.GroupChangesResponse;
 import io.dynamo.core.wire.ReplicaProtocol.PollGroupRequest;
 import io.dynamo.core.wire.ReplicaProtocol.PollKeyRequest;
+import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
+import io.dynamo.spi.internal.FieldQuery;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,5 +46,12 @@ final class ReadSamples {
         return List.of(
                 new GetReplicaRequest("names", KEY, empty(), empty(), /* isForMajority= */ true, false),
                 new GetReplicaResponse(SET, empty(), /* isKnown= */ false, /* isInDoubt= */ true));
+    }
+
+    static List<Message> ofALookUp() {
+        Optional<FieldQuery> query = Optional.of(new FieldQuery("email", "\"ada\"", true));
+        return List.of(
+                new ScanRequest("users", 7, new byte[0], new byte[] {'k'}, ScanRequest.Detail.KEYS, 1, 16, query),
+                new CandidatesResponse(List.of(new byte[] {0, 7, 'k'}), true, BitSet.valueOf(new byte[] {2})));
     }
 }

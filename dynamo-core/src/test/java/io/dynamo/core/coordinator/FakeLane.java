@@ -67,7 +67,11 @@ final class FakeLane {
         ReplicaLookup primaries = new ReplicaLookup(routing);
         Replica replica = new Replica(node, primaries, RecordCache.recent(), actor -> "");
         data = LaneData.of(
-                node, replica, new HintQuota(hintBytes), new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false));
+                node,
+                replica,
+                new HintQuota(hintBytes),
+                new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false),
+                (_, _, _, _, _) -> {});
         lane = new Lane(runtime, replica::commitStaged, failure -> {
             throw new AssertionError(failure);
         });

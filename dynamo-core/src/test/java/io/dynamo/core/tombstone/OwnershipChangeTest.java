@@ -47,8 +47,12 @@ class OwnershipChangeTest {
             IncarnationStore.open(runtime, engine, "a", new byte[16]).join());
     private boolean isPrimary = true;
     private final Replica replica = new Replica(node, key -> isPrimary, RecordCache.recent(), actor -> "");
-    private final LaneData data =
-            LaneData.of(node, replica, new HintQuota(1 << 20), new PurgePolicy(60_000, true, 0, store -> false));
+    private final LaneData data = LaneData.of(
+            node,
+            replica,
+            new HintQuota(1 << 20),
+            new PurgePolicy(60_000, true, 0, store -> false),
+            (_, _, _, _, _) -> {});
     private final Lane lane = new Lane(runtime, replica::commitStaged, failure -> {
         throw new AssertionError(failure);
     });

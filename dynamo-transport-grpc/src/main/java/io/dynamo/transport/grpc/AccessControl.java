@@ -8,6 +8,7 @@ import io.dynamo.client.proto.DeleteRequest;
 import io.dynamo.client.proto.InspectRequest;
 import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.TopRequest;
 import io.dynamo.client.proto.WriteOptions;
 import io.dynamo.internal.admin.Inspection;
@@ -194,26 +195,42 @@ final class AccessControl extends ServerTransportFilter implements ServerInterce
                 ? Inspection.revealedStore(inspect.getRequest())
                 : storeField == null ? Permissions.ALL : (String) request.getField(storeField);
         boolean mayWrite = permissions.allows(names, Permission.WRITE, store);
-        Rule rule = isReadingWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
+        Rule rule = request instanceof OpenRequest open && open.hasDropsIndex()
+                ? Rule.ADMIN_AND_WRITE
+                : isReadingWrite(request) ? Rule.READ_AND_WRITE : RULES.get(method);
         String missing = missingPermission(names, rule, store, mayWrite);
         if (missing != null && !isMember(names)) {
             throw denial(names, missing);
         }
-        if (request instanceof OpenRequest open
-                && (open.getForDocuments() || open.getForClaims())
-                && !mayWrite
-                && !isMember(names)) {
-            return check(
-                    names,
-                    method,
-                    open.toBuilder().clearForDocuments().clearForClaims().build());
+        if (mayWrite) {
+            return request;
         }
+        Message reading = withoutDeclarations(request);
         // The mode says how a store handles concurrent writes. The first request that names one fixes it forever, so
         // the mode is removed if the store has none yet (UNDECIDED) and the caller is a client that may not write.
         FieldDescriptor mode = request.getDescriptorForType().findFieldByName("mode");
-        return mode == null || mayWrite || node.get().mode(store) != StoreMode.UNDECIDED || isMember(names)
-                ? request
-                : request.toBuilder().clearField(mode).build();
+        if (mode != null && node.get().mode(store) == StoreMode.UNDECIDED) {
+            reading = reading.toBuilder().clearField(mode).build();
+        }
+        return reading.equals(request) || isMember(names) ? request : reading;
+    }
+
+    /** Removes what would change the definition of a store. */
+    private static Message withoutDeclarations(Message request) {
+        return switch (request) {
+            case OpenRequest open ->
+                open.toBuilder()
+                        .clearForDocuments()
+                        .clearForClaims()
+                        .clearIndexedFields()
+                        .build();
+            case ScanRequest scan
+            when scan.hasQuery() ->
+                scan.toBuilder()
+                        .setQuery(scan.getQuery().toBuilder().clearDeclaresIndex())
+                        .build();
+            default -> request;
+        };
     }
 
     /** Checks the stores that a request names. If it names none, fills in those that the caller may read. */

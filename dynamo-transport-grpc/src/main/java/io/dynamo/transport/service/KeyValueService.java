@@ -31,6 +31,7 @@ import io.dynamo.spi.ClientService;
 import io.dynamo.spi.internal.ByteStore;
 import io.dynamo.spi.internal.ByteStore.Attempt;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.FieldQuery;
 import io.dynamo.spi.internal.TurnRefusal;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,10 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
                         store.declareDocuments();
                     } else if (request.getForClaims()) {
                         store.declareClaims();
+                    }
+                    store.declareIndexes(request.getIndexedFieldsList());
+                    if (request.hasDropsIndex()) {
+                        store.dropIndex(request.getDropsIndex());
                     }
                     return CompletableFuture.completedFuture(OpenResponse.newBuilder()
                             .setGeneration(store.generation())
@@ -144,9 +149,29 @@ final class KeyValueService extends KeyValueGrpc.KeyValueImplBase {
             }
             RequestOptions options = given.build();
             long leftNanos = call.leftNanos(store.timeoutNanos(options, /* isWrite= */ false));
-            return store.scan(request.getPrefix(), request.getPage().toByteArray(), options, leftNanos)
+            byte[] start = request.getPage().toByteArray();
+            if (request.hasQuery()) {
+                return store.find(toQuery(request), request.getQuery().getDeclaresIndex(), start, options, leftNanos)
+                        .thenApply(page -> ApiMapper.page(page, node.ringDigest()));
+            } else if (request.getOnlyCount()) {
+                return store.count(request.getPrefix(), start, options, leftNanos)
+                        .thenApply(page -> ScanResponse.newBuilder()
+                                .setCount(page.items().getFirst())
+                                .setNextPage(ByteString.copyFrom(page.next()))
+                                .setRing(node.ringDigest())
+                                .build());
+            }
+            return store.scan(request.getPrefix(), start, options, leftNanos)
                     .thenApply(page -> ApiMapper.page(page, node.ringDigest()));
         });
+    }
+
+    private static FieldQuery toQuery(ScanRequest request) {
+        if (request.getOnlyCount() || !request.getPrefix().isEmpty()) {
+            throw new IllegalArgumentException("query is set with prefix or only_count; allowed: a query alone");
+        }
+        var query = request.getQuery();
+        return new FieldQuery(query.getField(), query.getJson(), query.getIncludesAbsent());
     }
 
     @Override

@@ -16,7 +16,9 @@ import io.dynamo.api.admin.StoreDrop;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.client.proto.BatchRequest;
 import io.dynamo.client.proto.GetRequest;
+import io.dynamo.client.proto.OpenRequest;
 import io.dynamo.client.proto.PutRequest;
+import io.dynamo.client.proto.ScanRequest;
 import io.dynamo.client.proto.Ticket;
 import io.dynamo.client.proto.TopRequest;
 import io.dynamo.client.proto.WriteOptions;
@@ -326,6 +328,34 @@ class AccessControlTest {
 
         assertThat(catchThrowable(() -> control(ACCESS).check(List.of("writer"), "dynamo.v1.KeyValue/Put", put)))
                 .hasMessageContaining("permission to read store carts");
+    }
+
+    @Test
+    void index_isDeclaredOnlyByAWriter_andDroppedOnlyByAnAdmin() {
+        OpenRequest open = OpenRequest.newBuilder()
+                .setStore("carts")
+                .addIndexedFields("owner")
+                .build();
+        ScanRequest.Builder find = ScanRequest.newBuilder().setStore("carts");
+        find.getQueryBuilder().setField("owner").setDeclaresIndex(true);
+        OpenRequest drop = OpenRequest.newBuilder()
+                .setStore("carts")
+                .setDropsIndex("owner")
+                .build();
+        List<String> reader = List.of("reader");
+        List<String> writer = List.of("writer");
+
+        assertThat(control(ACCESS).check(writer, "dynamo.v1.KeyValue/Open", open))
+                .isEqualTo(open);
+        assertThat(control(ACCESS).check(reader, "dynamo.v1.KeyValue/Open", open))
+                .isEqualTo(open.toBuilder().clearIndexedFields().build());
+        var allowed = (ScanRequest) control(ACCESS).check(reader, "dynamo.v1.KeyValue/Scan", find.build());
+        assertThat(allowed.getQuery())
+                .isEqualTo(find.getQuery().toBuilder().clearDeclaresIndex().build());
+        assertThat(catchThrowable(() -> control(ACCESS).check(writer, "dynamo.v1.KeyValue/Scan", find.build())))
+                .hasMessageContaining("permission to read store carts");
+        assertThat(catchThrowable(() -> control(ACCESS).check(writer, "dynamo.v1.KeyValue/Open", drop)))
+                .hasMessageContaining("the admin permission");
     }
 
     private static boolean isAllowed(AccessControl control, String name, String method, String store) {

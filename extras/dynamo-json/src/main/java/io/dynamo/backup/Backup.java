@@ -218,9 +218,10 @@ public final class Backup {
             Map<String, StoreMode> stores = stores(status);
             List<DropCheck> checks = new ArrayList<>();
             stores.forEach((name, mode) -> checks.add(new DropCheck(name, SavedKey.open(dynamo, name, mode))));
-            List<String> documentStores = stores.keySet().stream()
+            Map<String, List<String>> documentStores = new TreeMap<>();
+            stores.keySet().stream()
                     .filter(name -> MembershipMapper.isDocumentStore(status, name))
-                    .toList();
+                    .forEach(name -> documentStores.put(name, MembershipMapper.indexedFields(status, name)));
             BackupWriter writer = new BackupWriter(out, stores, documentStores, prefix);
             if (selectedStores.isEmpty() && prefix.isEmpty()) {
                 long copies = status.getNodesList().stream()

@@ -37,7 +37,9 @@ final class BackupWriter {
     private final MessageDigest digest = Hashes.sha256();
     private final GZIPOutputStream out;
 
-    BackupWriter(OutputStream file, Map<String, StoreMode> stores, List<String> documentStores, String prefix)
+    /** {@code documentStores} has the indexed fields of each store of documents. */
+    BackupWriter(
+            OutputStream file, Map<String, StoreMode> stores, Map<String, List<String>> documentStores, String prefix)
             throws IOException {
         out = new GZIPOutputStream(file, BUFFER_BYTES);
         ObjectNode header = JSON.createObjectNode().put("format", FORMAT);
@@ -49,8 +51,10 @@ final class BackupWriter {
         ObjectNode modes = header.putObject("stores");
         stores.forEach((name, mode) -> modes.put(name, mode.name().toLowerCase(Locale.ROOT)));
         if (!documentStores.isEmpty()) {
-            documentStores.forEach(header.putArray("documentStores")::add);
+            documentStores.keySet().forEach(header.putArray("documentStores")::add);
         }
+        documentStores.forEach((name, fields) -> fields.forEach(field ->
+                header.withObjectProperty("indexes").withArrayProperty(name).add(field)));
         write(header);
     }
 

@@ -264,16 +264,17 @@ final class RestoreRun {
             refuseUnreadableValues(plainValues);
             open(reader.stores, withSiblings);
             reader.documentStores.removeIf(name -> plainValues.hasOtherThan(StoreContent.DOCUMENTS, name));
-            declareDocuments(reader.documentStores);
+            declareDocuments(reader.documentStores, reader.indexes);
             return reader.completeBefore();
         }
     }
 
-    /** Keeps an empty store of records protected until the application opens it in this cluster. */
-    private void declareDocuments(Set<String> names) {
+    /** Keeps an empty store of records protected and indexed until the application opens it in this cluster. */
+    private void declareDocuments(Set<String> names, Map<String, List<String>> indexes) {
         targets.forEach((name, target) -> {
             if (!isDryRun && key == null && names.contains(name) && documents.containsKey(name)) {
                 target.declareDocuments();
+                target.declareIndexes(indexes.getOrDefault(name, List.of()));
             }
         });
     }

@@ -40,6 +40,11 @@ public final class AsyncCounters {
         return calls.start("get", () -> records.get(key, options).thenApply(Counters::total));
     }
 
+    /** Counts the counters whose keys begin with a prefix; see {@link Counters#count}. */
+    public CompletionStage<Long> count(String prefix, Option... options) {
+        return calls.start("count", () -> records.count(prefix, options));
+    }
+
     /** Reads the first counters whose keys begin with a prefix; see {@link AsyncStore#scan}. */
     public CompletionStage<List<Map.Entry<String, Long>>> scan(String prefix, int limit, Option... options) {
         return calls.start(

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * {@link AsyncStore}.
  */
 public final class AsyncRecords<R extends Record> {
+    private final TypedStore<Document> typed;
     private final AsyncStore<Document> store;
     private final StoreWriter<Document> writer;
     private final TypedStore<Document> lenient;
@@ -32,6 +33,7 @@ public final class AsyncRecords<R extends Record> {
     private final Calls calls;
 
     AsyncRecords(TypedStore<Document> store, TypedStore<Document> lenient, RecordMapper<R> mapper, Calls calls) {
+        this.typed = store;
         this.store = store.async();
         this.writer = store.writer();
         this.lenient = lenient;
@@ -120,6 +122,28 @@ public final class AsyncRecords<R extends Record> {
                 "scan",
                 () -> store.scan(prefix, limit, options)
                         .thenApply(page -> page.stream().map(mapper::read).toList()));
+    }
+
+    /**
+     * Finds the first records whose field has a value; see {@link Records#find}. To read the next ones, pass the last key
+     * to {@link Option#after}.
+     *
+     * @param limit the maximum number of records to return, at least 1
+     */
+    public CompletionStage<List<Map.Entry<String, R>>> find(String field, Object value, int limit, Option... options) {
+        Objects.requireNonNull(field, "field");
+        Objects.requireNonNull(value, "value");
+        return calls.start(
+                "find",
+                () -> Failures.attempt(() -> {
+                    var lookup = mapper.lookup(field, value);
+                    return typed.firstMatches(lookup.query(), limit, lookup::match, options);
+                }));
+    }
+
+    /** Counts the records whose keys begin with a prefix; see {@link Records#count}. */
+    public CompletionStage<Long> count(String prefix, Option... options) {
+        return calls.start("count", () -> store.count(prefix, options));
     }
 
     /** Reads many records; see {@link Records#getAll}. Cancelling the returned stage stops further reads. */

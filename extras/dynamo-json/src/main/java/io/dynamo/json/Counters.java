@@ -142,6 +142,11 @@ public final class Counters {
         return calls.stream("scan", () -> records.scan(prefix, options).map(Counters::keyAndTotal));
     }
 
+    /** Counts the counters whose keys begin with a prefix; see {@link Store#count}. It does not add up their totals. */
+    public long count(String prefix, Option... options) {
+        return calls.block("count", () -> records.count(prefix, options));
+    }
+
     /** Watches a counter. The listener receives the current total and then its changes; see {@link Records#watch}. */
     public Watch watch(String key, LongConsumer listener, Option... options) {
         Objects.requireNonNull(listener, "listener");

@@ -83,6 +83,7 @@ public final class Records<R extends Record> {
         this.store = TypedStore.of(dynamo.store(name, Document.CODEC, Document.RECONCILER));
         this.lenient = store.withCodec(LENIENT);
         this.calls = store.observedCalls();
+        store.declareIndexes(mapper.indexedFields());
     }
 
     private Records(Records<R> observed) {
@@ -108,7 +109,7 @@ public final class Records<R extends Record> {
      * @param initial the record that the first update of a key receives. Its values are stored with that update, but
      *     any concurrent change overrides them. Its sums must be 0, and its lists, sets and maps must be empty
      * @throws IllegalArgumentException if a field cannot be merged or would lose its order, the initial record has
-     *     entries or sums, the store is last-write-wins, or {@code dynamo} is a wrapper that returns its own stores
+     *     entries or sums, a field cannot be {@link Indexed}, the store is last-write-wins, or {@code dynamo} is a wrapper that returns its own stores
      */
     public static <R extends Record> Records<R> open(Dynamo dynamo, String name, R initial) {
         Objects.requireNonNull(dynamo, "dynamo");
@@ -299,6 +300,38 @@ public final class Records<R extends Record> {
      */
     public Stream<Map.Entry<String, R>> scan(String prefix, Option... options) {
         return calls.stream("scan", () -> store.scan(prefix, options).map(mapper::read));
+    }
+
+    /**
+     * Finds the records whose field equals a value, or whose set contains it. It returns what {@code scan("")} with that
+     * filter would return, in the same order and with the same options, but reads only the candidates that an index
+     * lists. While a new index is being built, it scans. It enforces no uniqueness; see {@link io.dynamo.api.Claims}.
+     *
+     * <pre>{@code
+     * record User(@Indexed String email, @Indexed Set<String> teams) {}
+     *
+     * Optional<Map.Entry<String, User>> ada = users.find("email", "ada@example.org").findFirst();
+     * }</pre>
+     *
+     * @param field the name of a component with {@link Indexed}
+     * @param value a value of that component's type, or of its elements
+     * @return keys and records, read lazily. If a record with this stored value cannot be mapped to the record class,
+     *     only its {@code getValue()} throws
+     * @throws IllegalArgumentException if the component is not indexed, or the value has another type
+     * @throws QuorumException from the stream, if too few primary replicas of a partition respond
+     */
+    public Stream<Map.Entry<String, R>> find(String field, Object value, Option... options) {
+        var lookup = mapper.lookup(field, value);
+        return calls.stream(
+                "find",
+                () -> store.candidates(lookup.query(), /* declares= */ true, options)
+                        .map(lookup::match)
+                        .flatMap(Optional::stream));
+    }
+
+    /** Counts the records whose keys begin with a prefix, without reading them here; see {@link Store#count}. */
+    public long count(String prefix, Option... options) {
+        return calls.block("count", () -> store.count(prefix, options));
     }
 
     /**

@@ -44,6 +44,8 @@ public final class Main {
             WatchCommand.class,
             DeleteCommand.class,
             ScanCommand.class,
+            FindCommand.class,
+            DropIndexCommand.class,
             StatusCommand.class,
             TopCommand.class,
             WaitReadyCommand.class,

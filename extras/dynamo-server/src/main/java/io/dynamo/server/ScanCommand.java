@@ -51,7 +51,7 @@ final class ScanCommand extends DataCommand {
     @Override
     void run(DynamoClient client, Store<byte[]> store) throws IOException {
         try (Stream<String> lines =
-                isKeysOnly ? keys(store).map(Escapes::key) : store.scan(prefix).flatMap(this::rows)) {
+                isKeysOnly ? keys(store).map(Escapes::key) : store.scan(prefix).flatMap(entry -> rows(entry, isJson))) {
             for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
                 dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
             }
@@ -62,7 +62,7 @@ final class ScanCommand extends DataCommand {
         return prefix.isEmpty() ? store.keys() : store.scan(prefix).map(Entry::key);
     }
 
-    private Stream<String> rows(Entry<byte[]> entry) {
+    static Stream<String> rows(Entry<byte[]> entry, boolean isJson) {
         if (isJson) {
             return Stream.of(JsonLines.of(entry.key(), entry.read()));
         }

@@ -14,6 +14,7 @@ import io.dynamo.api.admin.StoreView;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.core.embedded.EmbeddedNode;
 import io.dynamo.json.Counters;
+import io.dynamo.json.Indexed;
 import io.dynamo.json.Records;
 import io.dynamo.server.CommandLineCluster.Run;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +81,30 @@ class DataCommandsIT {
     void store_thatDoesNotExist_isNotFound_andNotCreated(String line) {
         assertFailed(line, 3, "store mistyped does not exist");
         assertThat(node.admin().stores()).extracting(StoreView::name).doesNotContain("mistyped");
+    }
+
+    @Test
+    void find_listsExactMatches_withAndWithoutTheIndex() {
+        record User(@Indexed String email, @Indexed Set<Integer> teams) {}
+        try (DynamoClient client = DynamoClient.connect(
+                DynamoConfig.empty().with("client.seeds", cluster.seed()).with("client.timeout", "10s"))) {
+            Records<User> users = Records.open(client, "users", new User("", Set.of()));
+            users.put("ada", new User("ada@x", Set.of(1, 7)));
+            users.put("other", new User("ADA@x", Set.of(77)));
+            String ada = "ada\t{\"email\":\"ada@x\",\"teams\":[1,7]}\n";
+
+            assertThat(users.find("teams", 7).map(Map.Entry::getKey)).containsExactly("ada");
+            assertThat(users.count("")).isEqualTo(2);
+            assertThat(cluster.run("find users email ada@x")).isEqualTo(done(ada));
+            assertThat(cluster.run("find --json users teams 77").out())
+                    .startsWith("{\"key\":\"other\"")
+                    .hasLineCount(1);
+
+            assertThat(cluster.run("drop-index users teams")).isEqualTo(done("Dropped the index of users by teams.\n"));
+            assertThat(cluster.run("find users teams 7")).isEqualTo(done(ada));
+            assertThat(users.find("teams", 7)).hasSize(1);
+            assertThat(cluster.run("drop-index users teams").err()).contains("field = teams; allowed:", "[email]");
+        }
     }
 
     @Test

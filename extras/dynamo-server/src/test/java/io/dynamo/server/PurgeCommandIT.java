@@ -9,6 +9,7 @@ import io.dynamo.api.Option;
 import io.dynamo.api.Reconciler;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.json.Indexed;
 import io.dynamo.json.Records;
 import io.dynamo.json.Sum;
 import io.dynamo.server.CommandLineCluster.Run;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Erases a customer as the manual describes, and searches the raw files of three servers for what was deleted. */
 @Tag("nightly")
 class PurgeCommandIT {
-    record Profile(String name, Map<String, Integer> scores) {}
+    record Profile(@Indexed String name, Map<String, Integer> scores) {}
 
     record Ledger(@Sum Map<String, Long> owed) {}
 
@@ -71,7 +72,9 @@ class PurgeCommandIT {
                 notes.put("alice/large", secret() + randomText(20_000), Option.w(3));
                 notes.put("alice/reused", secret(), Option.w(3));
                 Records.open(client, "profiles", new Profile("", Map.of()))
-                        .put("alice/", new Profile(secret(), Map.of(secret(), 1)), Option.w(3));
+                        .put("alice/" + secret(), new Profile(secret(), Map.of(secret(), 1)), Option.w(3));
+                assertThat(client.admin().status().toCompletableFuture().join().getNodesList())
+                        .anyMatch(node -> node.getIndexesCount() == 1);
                 Claims.open(client, "emails").claim("alice/" + secret(), secret());
                 notes.put("alice/" + secret(), "expiring", Option.expiresAfter(Duration.ofDays(1)));
                 settleDebts(cluster, Records.open(client, "ledgers", new Ledger(Map.of())));

@@ -22,6 +22,7 @@ import io.dynamo.spi.internal.ByteStore.Page;
 import io.dynamo.spi.internal.ByteStore.Scanned;
 import io.dynamo.spi.internal.ByteStore.Siblings;
 import io.dynamo.spi.internal.ByteStore.Write;
+import io.dynamo.spi.internal.FieldQuery;
 import io.dynamo.testkit.internal.SeededRandom;
 import io.dynamo.testkit.internal.VirtualClock;
 import io.dynamo.testkit.internal.VirtualRuntime;
@@ -125,7 +126,7 @@ public final class Watcher<V> {
 
     /** Returns how much later the next scan is due because the last one had several pages, as on a slow disk. */
     Duration extraRescanDelay() {
-        return RESCAN_PERIOD_PER_PAGE.multipliedBy(pagesOfLastScan - 1);
+        return RESCAN_PERIOD_PER_PAGE.multipliedBy(Math.max(0, pagesOfLastScan - 2));
     }
 
     boolean losesWakeUps() {
@@ -270,6 +271,23 @@ public final class Watcher<V> {
                 String prefix, byte[] page, RequestOptions options, long leftNanos) {
             pagesOfLastScan = page.length == 0 ? 1 : pagesOfLastScan + 1;
             return call(leftNanos, node -> node.scan(prefix, page, options, leftNanos));
+        }
+
+        @Override
+        public CompletableFuture<Page<Scanned>> find(
+                FieldQuery query, boolean declares, byte[] page, RequestOptions options, long leftNanos) {
+            throw new UnsupportedOperationException("a watcher only watches");
+        }
+
+        @Override
+        public CompletableFuture<Page<Integer>> count(
+                String prefix, byte[] page, RequestOptions options, long leftNanos) {
+            throw new UnsupportedOperationException("a watcher only watches");
+        }
+
+        @Override
+        public void dropIndex(String field) {
+            throw new UnsupportedOperationException("a watcher only watches");
         }
     }
 }

@@ -65,7 +65,7 @@ final class MembershipBugs {
                     .inProfile("swarm")
                     .failsTest("StoreQuorumTest", "largerN_copiesExistingData_beforeNewPrimariesServeReads"),
             PlantedBug.named("a former primary keeps its records")
-                    .in("PartitionCleanup", "if (!data.replica().owns(key)) {", "if (partition < 0) {")
+                    .in("PartitionCleanup", "if (data.replica().owns(key)) {", "if (partition >= 0) {")
                     .breaks("PURGE")
                     .inProfile("swarm")
                     .failsTest("StoreQuorumTest", "smallerN_formerPrimariesDeleteTheirRecords"));

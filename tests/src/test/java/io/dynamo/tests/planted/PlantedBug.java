@@ -34,6 +34,7 @@ record PlantedBug(String name, List<Patch> patches, List<String> breaks, String 
                         BatchBugs.ALL,
                         BackupBugs.ALL,
                         ClaimBugs.ALL,
+                        IndexBugs.ALL,
                         WatchBugs.ALL)
                 .flatMap(List::stream)
                 .toList();

@@ -72,7 +72,7 @@ final class QuorumBugs {
                     .breaks("I5", "I6")
                     .inProfile("healing"),
             PlantedBug.named("a read does not wait for the nodes that hold writes")
-                    .in("QuorumHold", "if (awaitsHolders() && elapsedNanos <", "if (false && elapsedNanos <")
+                    .in("QuorumHold", "return awaitsHolders() && elapsedNanos <", "return false && elapsedNanos <")
                     .breaks("I5", "I6")
                     .inProfile("healing"),
             PlantedBug.named("a suspected replica is never asked")

@@ -35,7 +35,7 @@ class ScanTest {
 
             assertThat(cluster.text("a").scan("{g}").limit(20)).hasSize(20);
 
-            assertThat(pageSizes(cluster)).containsExactly(256);
+            assertThat(pageSizes(cluster)).containsExactly(32);
         }
     }
 
@@ -51,7 +51,7 @@ class ScanTest {
 
             assertThat(store.scan("{g}").map(Entry::key)).containsExactly("{g}1599");
 
-            assertThat(pageSizes(cluster)).containsExactly(256, 256, 88);
+            assertThat(pageSizes(cluster)).containsExactly(32, 256, 256, 56);
         }
     }
 

@@ -34,7 +34,7 @@ public record Declarations(SerializationContext context, Set<String> visited) {
         if (!field.getDeclaringClass().isRecord() || Modifier.isStatic(field.getModifiers())) {
             for (var kind : isCodec
                     ? List.of(Marker.STORED_AS, Marker.WHOLE)
-                    : List.of(Marker.STORED_AS, Marker.WHOLE, Marker.SUM, Marker.ID)) {
+                    : List.of(Marker.STORED_AS, Marker.WHOLE, Marker.SUM, Marker.ID, Marker.INDEXED)) {
                 boolean applies = kind == Marker.STORED_AS && field.isEnumConstant();
                 refuseIf(kind.isOn(field) && !applies, field, kind, "(in Kotlin, a @JvmRecord class)");
             }

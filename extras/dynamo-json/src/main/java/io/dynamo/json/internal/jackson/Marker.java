@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public enum Marker {
     ID("Id"),
+    INDEXED("Indexed"),
     STORED_AS("StoredAs"),
     SUM("Sum"),
     WHOLE("Whole");

@@ -1,7 +1,9 @@
 package io.dynamo.json.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.dynamo.internal.operation.Failures;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -67,6 +69,17 @@ public final class Members {
     static <M extends Member> M opened(M member) {
         ClassUtil.checkAndFixAccess(member, true);
         return member;
+    }
+
+    /** Returns what the accessor of a component returns. */
+    public static @Nullable Object access(RecordComponent component, Record owner) {
+        try {
+            return opened(component.getAccessor()).invoke(owner);
+        } catch (InvocationTargetException e) {
+            throw Failures.unchecked(Objects.requireNonNull(e.getCause()));
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(component + " is not accessible", e);
+        }
     }
 
     /** Reads a field that is {@link #opened}. */

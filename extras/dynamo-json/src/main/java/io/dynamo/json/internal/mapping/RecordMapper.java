@@ -1,17 +1,20 @@
 package io.dynamo.json.internal.mapping;
 
 import io.dynamo.api.BulkReadResult;
+import io.dynamo.api.DynamoException;
 import io.dynamo.api.Entry;
 import io.dynamo.api.ReadResult;
 import io.dynamo.api.Store;
 import io.dynamo.api.ValueException;
 import io.dynamo.api.document.Document;
 import io.dynamo.internal.update.ReturningPrevious;
+import io.dynamo.spi.internal.FieldQuery;
 import java.util.AbstractMap;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +32,8 @@ import tools.jackson.databind.JsonNode;
 public final class RecordMapper<R extends Record> {
     private final RecordReader<R> reader;
     private final RecordWriter<R> writer;
+    private final String typeName;
+    private final Map<String, IndexedField> indexed;
 
     /**
      * The clock orders concurrent appends to a list. The random numbers keep equal concurrent inserts distinct.
@@ -42,6 +47,8 @@ public final class RecordMapper<R extends Record> {
         RecordJson<R> json = new RecordJson<>(store, type);
         JsonNode initialJson = json.toCheckedTree(initial);
         shape.checkInitial(type.getSimpleName(), initialJson);
+        this.typeName = type.getSimpleName();
+        this.indexed = IndexedField.of(type, shape, initialJson);
         this.reader = new RecordReader<>(store, type, shape, initialJson);
         this.writer = new RecordWriter<>(json, shape, reader, new Edit.Settings(store, clockMillis, random, bytesMax));
     }
@@ -110,6 +117,60 @@ public final class RecordMapper<R extends Record> {
                 return found.containsKey(key) ? found.get(key).getValue() : null;
             }
         };
+    }
+
+    /** Returns the stored names of the fields that have {@code @Indexed}. */
+    public List<String> indexedFields() {
+        return indexed.values().stream().map(IndexedField::storedName).toList();
+    }
+
+    /**
+     * Prepares the look-up of a value.
+     *
+     * @throws IllegalArgumentException if the field is not indexed, or cannot have this value
+     */
+    public Lookup lookup(String field, Object value) {
+        IndexedField found = indexed.get(Objects.requireNonNull(field, "field"));
+        if (found == null) {
+            throw new IllegalArgumentException("field = " + DynamoException.escape(field) + "; allowed: a component of "
+                    + typeName + " with @Indexed, "
+                    + (indexed.isEmpty() ? "but it has none" : "one of " + indexed.keySet()));
+        }
+        return new Lookup(found, found.convert(Objects.requireNonNull(value, "value")));
+    }
+
+    /** Provides the query for one look-up, and selects the matching records among its candidates. */
+    public final class Lookup {
+        private final IndexedField field;
+        private final Object value;
+        private final FieldQuery query;
+
+        private Lookup(IndexedField field, Object value) {
+            this.field = field;
+            this.value = value;
+            this.query = field.query(value);
+        }
+
+        /** Returns the query; empty if every record is a candidate. */
+        public Optional<FieldQuery> query() {
+            return field.needsScan(query) ? Optional.empty() : Optional.of(query);
+        }
+
+        /** Returns a candidate if it matches. One that cannot be read is returned as by a scan, if its field may match. */
+        public Optional<Map.Entry<String, R>> match(Entry<Document> candidate) {
+            Map.Entry<String, R> entry = read(candidate);
+            boolean isMatch =
+                    entry instanceof Unreadable ? mayMatch(candidate) : field.matches(entry.getValue(), value);
+            return isMatch ? Optional.of(entry) : Optional.empty();
+        }
+
+        private boolean mayMatch(Entry<Document> candidate) {
+            try {
+                return IndexedField.mayMatch(candidate.read().value().orElseThrow(), query);
+            } catch (ValueException notADocument) {
+                return false;
+            }
+        }
     }
 
     public Update update(String key, UnaryOperator<R> change) {

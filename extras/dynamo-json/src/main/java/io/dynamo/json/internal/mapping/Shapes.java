@@ -76,11 +76,15 @@ final class Shapes {
     // The shapes built so far. They end the recursion for a record that contains itself.
     private final Map<Use, Shape.Fields> recordShapes = new HashMap<>();
 
-    private Shapes() {}
+    private final Class<?> root;
+
+    private Shapes(Class<?> root) {
+        this.root = root;
+    }
 
     static Shape.Fields of(Class<? extends Record> type) {
         Use use = new Use(Jackson.MAPPER.constructType(type), Members.isWhole(type) ? Place.WHOLE : Place.MERGED);
-        Shape.Fields shape = new Shapes().recordShape(use, type.getSimpleName());
+        Shape.Fields shape = new Shapes(type).recordShape(use, type.getSimpleName());
         Declarations.check(Jackson.MAPPER, type);
         return shape;
     }
@@ -212,6 +216,10 @@ final class Shapes {
             if (Marker.ID.isOn(Members.fieldOf(component)) && (isSum || type.isContainerType())) {
                 throw new IllegalArgumentException(
                         name + " is an @Id; allowed: a plain value or a record, without @Sum");
+            }
+            if (Marker.INDEXED.isOn(Members.fieldOf(component)) && component.getDeclaringRecord() != root) {
+                throw new IllegalArgumentException(
+                        name + " is @Indexed in a nested record; allowed: a component of " + root.getSimpleName());
             }
             Shape shape = isSum ? sumShape(type, name) : of(type, name, place);
             String stored = Members.storedName(Members.fieldOf(component));
