@@ -108,7 +108,12 @@ public class ReplicaWriteBenchmark {
                 OwnedKeys.ALL,
                 RecordCache.forLanes(engine, 64 << 20, false).get(),
                 actor -> "");
-        LaneData.of(node, replica, new HintQuota(0), new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false));
+        LaneData.of(
+                node,
+                replica,
+                new HintQuota(0),
+                new PurgePolicy(Long.MAX_VALUE, false, 0, store -> false),
+                (_, _, _, _, _) -> {});
         lane = new Lane(runtime, replica::commitStaged, failure -> {
             throw new IllegalStateException(failure);
         });
