@@ -1,6 +1,5 @@
 package io.dynamo.examples.benchmarks;
 
-import com.sun.management.ThreadMXBean;
 import io.dynamo.api.Codec;
 import io.dynamo.api.Dynamo;
 import io.dynamo.api.DynamoConfig;
@@ -24,6 +23,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /**
  * Compares the latency of a look-up by field with that of a get, and that of an update with and without an index, on three
@@ -144,20 +145,29 @@ public final class FindCost {
         return medians;
     }
 
+    private static long allocatedBytes() {
+        try {
+            return (Long) ManagementFactory.getPlatformMBeanServer()
+                    .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
+        } catch (JMException e) {
+            throw new IllegalStateException("this JVM does not count allocations", e);
+        }
+    }
+
     /** Compares the memory that all threads allocate for the first entries of a large group and of a small one. */
     private static void measureFirstPage(Dynamo dynamo) {
         Store<byte[]> orders = dynamo.store("orders", Codec.bytes(), Reconciler.siblings());
         orders.putAll(IntStream.range(0, 2_000)
                 .mapToObj(i -> Map.entry((i < PAGE ? "{small}" : "{large}") + i, new byte[100])));
-        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
         long[] bytes = new long[2];
         for (int round = 0; round < 6; round++) {
             String group = List.of("{small}", "{large}").get(round % 2);
-            long before = threads.getTotalThreadAllocatedBytes();
+            long before = allocatedBytes();
             for (int scan = 0; scan < 200; scan++) {
                 var _ = orders.scan(group).limit(PAGE).toList();
             }
-            bytes[round % 2] = threads.getTotalThreadAllocatedBytes() - before;
+            bytes[round % 2] = allocatedBytes() - before;
         }
         System.out.printf(
                 Locale.ROOT,
