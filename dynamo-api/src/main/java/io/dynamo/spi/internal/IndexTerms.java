@@ -2,6 +2,7 @@ package io.dynamo.spi.internal;
 
 import io.dynamo.api.document.Document;
 import io.dynamo.api.document.SlotTable;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
@@ -9,11 +10,12 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the <em>terms</em> under which an index lists a document (ADR 0079). A term is the hash of a value. Values
- * that a record class may read as equal have the same term: it ignores JSON's quotes and escapes, case, accents and
+ * that a record class may read as equal have the same term: it ignores JSON's quotes and escapes, the spelling of numbers, case, accents and
  * surrounding white space. Terms are stored, so a change of this class needs new indexes.
  */
 public final class IndexTerms {
@@ -29,6 +31,8 @@ public final class IndexTerms {
     private static final String ESCAPES = "\"\\/bfnrt";
     private static final String ESCAPED = "\"\\/\b\f\n\r\t";
     private static final int HEX_DIGITS = 4;
+    private static final int NUMBER_CHARS_MAX = 1_000;
+    private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)(E[+-]?\\d{1,8})?");
 
     private IndexTerms() {}
 
@@ -76,7 +80,7 @@ public final class IndexTerms {
         if (value == null || !value.codePoints().allMatch(Character::isDefined)) {
             return IRREGULAR;
         }
-        return ByteBuffer.wrap(Hashes.sha256().digest(fold(value).getBytes(StandardCharsets.UTF_8)))
+        return ByteBuffer.wrap(Hashes.sha256().digest(canonical(fold(value)).getBytes(StandardCharsets.UTF_8)))
                 .getLong();
     }
 
@@ -104,6 +108,13 @@ public final class IndexTerms {
     private static boolean isHex(String text, int from) {
         return from + HEX_DIGITS <= text.length()
                 && text.substring(from, from + HEX_DIGITS).chars().allMatch(HexFormat::isHexDigit);
+    }
+
+    /** Gives all spellings of a number the same text, as for 0.00050 and 5.0E-4. */
+    private static String canonical(String text) {
+        return text.length() <= NUMBER_CHARS_MAX && NUMBER.matcher(text).matches()
+                ? new BigDecimal(text).stripTrailingZeros().toString()
+                : text;
     }
 
     /** Accents go too, because Turkish and Lithuanian add or remove dots when they change the case. */

@@ -40,6 +40,8 @@ final class FindPage {
     private final ByteStore store;
     private final FieldQuery query;
     private final RequestOptions options;
+    // A get would also count fallbacks, and so could miss a record for which a scan fails.
+    private final RequestOptions ofPrimaries;
     private final ReadPlan plan;
     private final long deadlineNanos;
 
@@ -50,6 +52,12 @@ final class FindPage {
         this.query = query;
         this.options = options;
         this.plan = plan;
+        int members = node.routing().preferenceList(0).length;
+        var read = new RequestOptions.Builder(RequestOptions.Verb.GET).pr(Math.min(plan.r(), members));
+        if (options.r() != null) {
+            read.r(options.r());
+        }
+        this.ofPrimaries = (options.askAll() ? read.askAll() : read).build();
         this.deadlineNanos = node.runtime().nanoTime() + plan.timeoutNanos();
     }
 
@@ -111,13 +119,13 @@ final class FindPage {
                 .map(position -> new String(Index.keyAt(position), StandardCharsets.UTF_8))
                 .toList();
         CompletableFuture<List<Optional<Head>>> batch = keys.size() > 1 && options.allowsBatch()
-                ? store.readBatch(keys, /* withValues= */ true, options, leftNanos() / 2)
+                ? store.readBatch(keys, /* withValues= */ true, ofPrimaries, leftNanos() / 2)
                 : CompletableFuture.completedFuture(Collections.nCopies(keys.size(), Optional.empty()));
         return batch.thenCompose(heads -> {
             List<CompletableFuture<Siblings>> reads = IntStream.range(0, keys.size())
                     .mapToObj(i -> heads.get(i)
                             .map(head -> CompletableFuture.completedFuture(head.toSiblings()))
-                            .orElseGet(() -> store.get(keys.get(i), options, leftNanos())))
+                            .orElseGet(() -> store.get(keys.get(i), ofPrimaries, leftNanos())))
                     .toList();
             return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
                     .thenApply(_ -> toPage(

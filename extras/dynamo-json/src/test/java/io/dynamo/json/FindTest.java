@@ -13,12 +13,15 @@ import io.dynamo.testkit.SimulatedCluster;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -183,6 +186,57 @@ class FindTest {
         assertThat(users.find("level", 0L)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(doubles = {12.5, 5e-4, 1.23456785e7, 2e7, -0.0})
+    void numberThatAnotherClassSpellsDifferently_isFound(double stored) {
+        record Old(double price) {}
+        record Current(@Indexed BigDecimal price) {}
+        open(new Old(1)).put("old", new Old(stored));
+        Records<Current> prices = open(new Current(null));
+
+        assertThat(keys(prices.find("price", prices.get("old").orElseThrow().price())))
+                .containsExactly("old");
+    }
+
+    @Test
+    void constructorThatChecksAndDefaults_isAccepted_andItsConstantsAreFound() {
+        record Old(String email, Set<String> teams, Boolean active, Integer level) {}
+        record Careful(
+                @Indexed String email,
+                @Indexed Set<String> teams,
+                @Indexed Boolean active,
+                @Indexed Integer level) {
+            Careful {
+                if (email == null || email.equals("n/a")) {
+                    email = "unknown";
+                } else if (email.length() + teams.size() > 99) {
+                    throw new IllegalArgumentException("too long: " + email);
+                }
+                Set<String> clean = new TreeSet<>();
+                for (String team : teams) {
+                    clean.add(Objects.requireNonNull(team, () -> "team").strip());
+                }
+                if (clean.contains("red")) {
+                    clean.add("staff");
+                }
+                teams = Collections.unmodifiableSet(clean);
+                active = Objects.requireNonNullElse(active, true);
+                level = Optional.ofNullable(level).orElse(3);
+            }
+        }
+        Records<Careful> users = open(new Careful("", Set.of(), false, 0));
+        open(new Old("", Set.of(), false, 0)).put("old", new Old("n/a", Set.of(" red"), null, null));
+
+        assertThat(List.<Map.Entry<String, Object>>of(
+                        Map.entry("email", "unknown"),
+                        Map.entry("teams", "red"),
+                        Map.entry("teams", "staff"),
+                        Map.entry("active", true),
+                        Map.entry("level", 3)))
+                .allSatisfy(query -> assertThat(keys(users.find(query.getKey(), query.getValue())))
+                        .containsExactly("old"));
+    }
+
     @Test
     void everyPlainType_isFound() {
         record All(
@@ -281,7 +335,19 @@ class FindTest {
         record Extended(@Indexed Set<String> tags) {
             Extended {
                 tags = new HashSet<>(tags);
-                tags.addAll(List.of());
+                Optional.of(tags).ifPresent(alias -> alias.addAll(List.of()));
+            }
+        }
+        record Narrowed(@Indexed Integer level) {
+            Narrowed {
+                level = Integer.valueOf(level.byteValue());
+            }
+        }
+        record Merged(Set<String> groups, @Indexed Set<String> tags) {
+            Merged {
+                Set<String> alias = new HashSet<>(tags);
+                tags = alias;
+                alias.addAll(groups);
             }
         }
         record Masked(@Indexed String email) {
@@ -297,9 +363,11 @@ class FindTest {
                 Arguments.of(new WholeSet(Set.of()), "or @Whole"),
                 Arguments.of(new Nested(null), "Nested.owner.email is @Indexed in a nested record"),
                 Arguments.of(new Digits(""), "computes it with String.replaceAll"),
-                Arguments.of(new Derived(0, "", ""), "computes it with another variable"),
+                Arguments.of(new Derived(0, "", ""), "computes it with name"),
                 Arguments.of(new Clamped(0), "computes it with Math.min"),
                 Arguments.of(new Extended(Set.of()), "computes it with Set.addAll"),
+                Arguments.of(new Narrowed(0), "computes it with Integer.byteValue"),
+                Arguments.of(new Merged(Set.of(), Set.of()), "computes it with groups"),
                 Arguments.of(new Masked(""), "computes it with String.concat"));
     }
 

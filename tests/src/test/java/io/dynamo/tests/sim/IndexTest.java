@@ -15,6 +15,7 @@ import io.dynamo.core.codec.MessageFrame;
 import io.dynamo.core.datadir.MetaKey;
 import io.dynamo.core.index.Index;
 import io.dynamo.core.ring.StoredKey;
+import io.dynamo.core.wire.ReplicaProtocol.GetReplicaRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.internal.store.TypedStore;
 import io.dynamo.json.Indexed;
@@ -129,6 +130,27 @@ class IndexTest extends GrowingCluster {
         assertThatThrownBy(() -> find("a", "7@x"))
                 .isInstanceOf(QuorumException.class)
                 .hasMessageContaining("find in users", "1 of 2");
+    }
+
+    @Test
+    void partition_betweenTheLookUpAndTheRead_failsIt_insteadOfHidingTheRecord() {
+        open(5, 3);
+        users("a");
+        awaitBuilt();
+        List<String> primaries = cluster.members().primaries("users", "ada", 3);
+        String[] fallbacks =
+                cluster.ids().stream().filter(id -> !primaries.contains(id)).toArray(String[]::new);
+        Records<User> users = users(fallbacks[0]);
+        users.put("ada", new User("ada@x"));
+        cluster.observeFrames(frame -> {
+            if (MessageFrame.open(frame).message() instanceof GetReplicaRequest) {
+                cluster.after(Duration.ZERO, () -> cluster.isolate(fallbacks));
+            }
+        });
+
+        assertThatThrownBy(() -> users.find("email", "ada@x", Option.pr(0), Option.timeout(Duration.ofSeconds(20)))
+                        .toList())
+                .isInstanceOf(QuorumException.class);
     }
 
     @Test
