@@ -282,7 +282,7 @@ class FindTest {
                 .allSatisfy((field, value) ->
                         assertThat(keys(all.find(field, value))).containsExactly("one"));
         assertThatThrownBy(() -> all.find("small", 70_000))
-                .hasMessage("value = 70000 has the type Integer; allowed for All.small: Short");
+                .hasMessage("value = 70000 has the type Integer; allowed for All.small: one Short");
     }
 
     @Test
@@ -306,7 +306,7 @@ class FindTest {
         assertThatThrownBy(() -> users.find("visits", 1L))
                 .hasMessage("field = visits; allowed: a component of User with @Indexed, one of [email, teams]");
         assertThatThrownBy(() -> users.find("email", 'a'))
-                .hasMessage("value has the type Character; allowed for User.email: String");
+                .hasMessage("value has the type Character; allowed for User.email: one String");
         assertThatThrownBy(() -> users.find("email", "x".repeat(40_000)))
                 .hasMessageContaining("allowed: at most 32768");
     }
@@ -360,7 +360,7 @@ class FindTest {
                 Arguments.of(new Summed(0), "without @Sum"),
                 Arguments.of(new Listed(List.of()), "has the type java.util.List"),
                 Arguments.of(new Floating(0), "has the type double"),
-                Arguments.of(new WholeSet(Set.of()), "or @Whole"),
+                Arguments.of(new WholeSet(Set.of()), "outside any @Whole"),
                 Arguments.of(new Nested(null), "Nested.owner.email is @Indexed in a nested record"),
                 Arguments.of(new Digits(""), "computes it with String.replaceAll"),
                 Arguments.of(new Derived(0, "", ""), "computes it with name"),

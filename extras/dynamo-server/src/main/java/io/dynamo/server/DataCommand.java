@@ -8,6 +8,7 @@ import io.dynamo.api.Store;
 import io.dynamo.api.admin.StoreMode;
 import io.dynamo.api.document.Document;
 import io.dynamo.client.DynamoClient;
+import io.dynamo.internal.admin.MembershipMapper;
 import io.dynamo.internal.claim.StoreClaims;
 import io.dynamo.internal.store.StoreContent;
 import io.dynamo.internal.store.Stores;
@@ -92,6 +93,15 @@ abstract class DataCommand implements Callable<Integer> {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
+    }
+
+    /** Says that a field has no index, and which ones have; empty if it has one. */
+    final Optional<String> missingIndex(DynamoClient client, String field) {
+        List<String> indexed = MembershipMapper.indexedFields(status(client), name);
+        return indexed.contains(field)
+                ? Optional.empty()
+                : Optional.of(Escapes.key("store " + name + " has no index of " + field + "; it has "
+                        + (indexed.isEmpty() ? "none" : String.join(", ", indexed))));
     }
 
     /** Returns what a store is for, judging by the value of the key if it has one. */

@@ -3,6 +3,7 @@ package io.dynamo.server;
 import io.dynamo.api.Store;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.internal.store.TypedStore;
+import java.util.NoSuchElementException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,6 +22,9 @@ final class DropIndexCommand extends DataCommand {
 
     @Override
     void run(DynamoClient client, Store<byte[]> store) {
+        missingIndex(client, field).ifPresent(reason -> {
+            throw new NoSuchElementException(reason);
+        });
         TypedStore.of(store).dropIndex(field);
         dynamo.out().println("Dropped the index of " + name + " by " + Escapes.key(field) + ".");
     }

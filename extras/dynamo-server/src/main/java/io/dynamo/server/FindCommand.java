@@ -23,7 +23,8 @@ import tools.jackson.databind.json.JsonMapper;
         name = "find",
         description = {
             "Lists the records whose field equals a value, or whose set contains it, as scan would print them.",
-            "It compares what is stored. Without an index of the field, it scans the store."
+            "It compares what is stored, without the defaults and the constructor of your class.",
+            "Without an index of the field, it scans the store."
         },
         footer = {
             "%nExamples:",
@@ -63,7 +64,12 @@ final class FindCommand extends DataCommand {
                 .candidates(Optional.of(query()), /* declares= */ false)
                 .filter(entry -> matches(mapper, entry))
                 .flatMap(entry -> ScanCommand.rows(entry, isJson))) {
-            for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
+            Iterator<String> each = lines.iterator();
+            if (!each.hasNext()) {
+                // The name may be misspelled.
+                missingIndex(client, field).ifPresent(dynamo.err()::println);
+            }
+            while (each.hasNext()) {
                 dynamo.output.write((each.next() + "\n").getBytes(StandardCharsets.UTF_8));
             }
         }

@@ -103,7 +103,8 @@ class DataCommandsIT {
             assertThat(cluster.run("drop-index users teams")).isEqualTo(done("Dropped the index of users by teams.\n"));
             assertThat(cluster.run("find users teams 7")).isEqualTo(done(ada));
             assertThat(users.find("teams", 7)).hasSize(1);
-            assertThat(cluster.run("drop-index users teams").err()).contains("field = teams; allowed:", "[email]");
+            assertFailed("drop-index users teams", 3, "store users has no index of teams; it has email");
+            assertThat(cluster.run("find users emial ada@x").err()).contains("has no index of emial");
         }
     }
 

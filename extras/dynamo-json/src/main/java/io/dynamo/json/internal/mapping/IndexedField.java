@@ -51,10 +51,13 @@ final class IndexedField {
         boolean isPlain = WHOLE_NUMBERS.contains(valueType)
                 || OTHER_TYPES.contains(valueType)
                 || (valueType.isEnum() && !Members.isWhole(valueType));
-        if (!isPlain || field.shape() instanceof Shape.Count || Members.isWhole(component.getDeclaringRecord())) {
+        if (field.shape() instanceof Shape.Count) {
+            throw new IllegalArgumentException(
+                    label + " is @Indexed and a @Sum; allowed: an index of a plain value, without @Sum");
+        } else if (!isPlain || Members.isWhole(component.getDeclaringRecord())) {
             throw new IllegalArgumentException(label + " is @Indexed, and has the type " + type.toCanonical()
                     + "; allowed: a String, boolean, char, whole number, BigDecimal, UUID, LocalDate or enum, or an"
-                    + " Optional or Set of one, without @Sum or @Whole");
+                    + " Optional or Set of one, outside any @Whole");
         }
         FieldQuery.checkField(storedName);
         this.initialTerm = IndexTerms.ofJson(Jackson.text(initial.path(storedName)));
@@ -95,9 +98,10 @@ final class IndexedField {
             }
         }
         // Only a number is shown, because any other value may be personal data.
-        throw new IllegalArgumentException("value " + (value instanceof Number ? "= " + value + " " : "")
-                + "has the type " + value.getClass().getSimpleName() + "; allowed for " + label + ": "
-                + valueType.getSimpleName());
+        throw new IllegalArgumentException(
+                "value " + (value instanceof Number ? "= " + value + " " : "") + "has the type "
+                        + (value instanceof Set ? "Set" : value.getClass().getSimpleName()) + "; allowed for " + label
+                        + ": one " + valueType.getSimpleName());
     }
 
     FieldQuery query(Object value) {
