@@ -85,7 +85,7 @@ class ValuesPageIT extends PageFixture {
             context.grantPermissions(List.of("clipboard-read", "clipboard-write"));
             Page page = lookUp(context, "long");
             Context written = notes.put("long", value, Context.none()).context();
-            page.click(".about.live .value");
+            page.click(".about.live button.value");
             assertThat(page.textContent("#whole-value pre")).isEqualTo(value);
             page.click("#whole-value >> text=Copy");
             assertThat(page.locator("#whole-value")).containsText("Copied");
