@@ -22,13 +22,14 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Reads one page of candidates from the indexes of several nodes, with one request to each (ADR 0079). It needs the
  * answers that a {@link PageRequest} needs, for all partitions at once: those of R primaries, and of the
  * {@link WriteHolders}. It first asks the nearest nodes that suffice, and all others if one is slow or cannot answer.
  */
-final class IndexLookup extends CoordinatedRequest {
+public final class IndexLookup extends CoordinatedRequest {
     private static final int NONE = -1;
 
     private final NodeServices node;
@@ -47,7 +48,7 @@ final class IndexLookup extends CoordinatedRequest {
     private boolean lacksIndex;
     private long resendDueNanos;
 
-    IndexLookup(
+    private IndexLookup(
             Coordinator coordinator,
             NodeServices node,
             StorePolicy store,
@@ -66,7 +67,27 @@ final class IndexLookup extends CoordinatedRequest {
         this.hold = new QuorumHold(coordinator, asked, timing);
     }
 
-    void start() {
+    /** Starts a look-up on the coordinator's lane. Its result is empty if an index is not complete. */
+    public static void start(
+            Coordinator coordinator,
+            NodeServices node,
+            StorePolicy store,
+            ScanRequest request,
+            ReadPlan plan,
+            CompletableFuture<Optional<CandidatesResponse>> result) {
+        Consumer<ReadPlan> start = rest -> {
+            if (!coordinator.failIfUnavailable(store.name(), result)) {
+                new IndexLookup(coordinator, node, store, request, rest, result).askFirst();
+            }
+        };
+        if (!coordinator.areHoldersUnknown(store.name(), request.partition(), plan.r())) {
+            start.accept(plan);
+        } else if (!coordinator.failIfUnavailable(store.name(), result)) {
+            new DelayedRead(coordinator, store, request.partition(), plan, start).start();
+        }
+    }
+
+    private void askFirst() {
         requests.add(this);
         List<Peer> holders = findHolders();
         hold.awaitHolders(holders);
@@ -191,7 +212,7 @@ final class IndexLookup extends CoordinatedRequest {
             result.complete(Optional.empty());
         } else if (coordinator.routing() != routing) {
             requests.remove(this);
-            coordinator.lookUp(store, request, plan.withTimeout(Math.max(1, leftNanos())), result);
+            start(coordinator, node, store, request, plan.withTimeout(Math.max(1, leftNanos())), result);
         } else if (findUncovered() == NONE && !hold.isHeldByHolder(elapsedNanos())) {
             requests.remove(this);
             result.complete(Optional.of(mergePages()));

@@ -9,6 +9,7 @@ import io.dynamo.core.wire.ReplicaProtocol.ScanRequest;
 import io.dynamo.core.wire.ReplicaProtocol.ScanRequest.Detail;
 import io.dynamo.internal.store.ScanPosition;
 import io.dynamo.spi.internal.KeyGroups;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,15 @@ final class ClusterPage {
         this.window = start.window();
         this.firstPartition = isGroup ? partitionOf(prefix) : start.offset(partitions);
         this.lastPartition = firstPartition + start.size(partitions) - 1;
+    }
+
+    /** A listing loads fewer records than a scan, but knows no prefix, and has another order. */
+    static Detail detailToCount(String prefix, String after) {
+        return prefix.isEmpty() && after.isEmpty() ? Detail.KEYS : Detail.VALUES;
+    }
+
+    static String keyOf(PartitionPage.Entry entry) {
+        return new String(entry.key(), StandardCharsets.UTF_8);
     }
 
     /** Reads a page for a caller that may need few entries. */

@@ -61,8 +61,12 @@ final class FindPage {
         this.deadlineNanos = node.runtime().nanoTime() + plan.timeoutNanos();
     }
 
-    /** Reads the page at a position, which is empty for the first one. That begins after the key {@code after}, if any. */
-    CompletableFuture<Page<Scanned>> read(byte[] position, byte[] after) {
+    /** Reads the page at a position, which is empty for the first one. For {@code declares}, see {@link ByteStore#find}. */
+    CompletableFuture<Page<Scanned>> read(byte[] position, boolean declares) {
+        if (declares && !node.services().stores().of(name).indexes().containsKey(query.field())) {
+            store.declareIndexes(List.of(query.field()));
+        }
+        byte[] after = options.after().getBytes(StandardCharsets.UTF_8);
         ScanPosition start = position.length > 0
                 ? ScanPosition.parse(position, node.services().partitions())
                 : positionAfter(after, /* window= */ 0);

@@ -549,7 +549,7 @@ final class NodeByteStore implements ByteStore {
                 read -> new Page<>(
                         read.entries.stream()
                                 .filter(this::exists)
-                                .map(NodeByteStore::key)
+                                .map(ClusterPage::keyOf)
                                 .toList(),
                         read.next),
                 () -> {});
@@ -579,20 +579,17 @@ final class NodeByteStore implements ByteStore {
     public CompletableFuture<Page<Scanned>> find(
             FieldQuery query, boolean declares, byte[] page, RequestOptions options, long leftNanos) {
         checkMode();
-        if (declares && !services.stores().of(store).indexes().containsKey(query.field())) {
-            declareIndexes(List.of(query.field()));
-        }
+
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
-        FindPage found = new FindPage(node, store, this, query, options, plan);
-        return convertResult(found.read(page, encodeKey(options.after())), Function.identity(), () -> {});
+        var found = new FindPage(node, store, this, query, options, plan).read(page, declares);
+        return convertResult(found, Function.identity(), () -> {});
     }
 
     @Override
     public CompletableFuture<Page<Integer>> count(String prefix, byte[] page, RequestOptions options, long leftNanos) {
         checkMode();
         ReadPlan plan = resolver.read(options, leftNanos, SessionGuarantee.NONE);
-        // A listing loads fewer records, but knows no prefix, and has another order.
-        Detail detail = prefix.isEmpty() && options.after().isEmpty() ? Detail.KEYS : Detail.VALUES;
+        Detail detail = ClusterPage.detailToCount(prefix, options.after());
         return convertResult(
                 new ClusterPage(node, store, encodeKey(prefix), detail, plan, page, encodeKey(options.after())).read(),
                 read -> new Page<>(
@@ -602,14 +599,10 @@ final class NodeByteStore implements ByteStore {
 
     private List<Scanned> scanned(long generation, List<PartitionPage.Entry> entries) {
         return entries.stream()
-                .map(entry -> new Scanned(key(entry), siblings(generation, entry.key(), entry.read())))
+                .map(entry -> new Scanned(ClusterPage.keyOf(entry), siblings(generation, entry.key(), entry.read())))
                 // A value may have lost to a delete, or have expired since its partition was read.
                 .filter(entry -> !entry.read().values().isEmpty())
                 .toList();
-    }
-
-    private static String key(PartitionPage.Entry entry) {
-        return new String(entry.key(), StandardCharsets.UTF_8);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.dynamo.api.WriteId;
 import io.dynamo.core.coordinator.CoordinatedRead;
 import io.dynamo.core.coordinator.CoordinatedWrite;
 import io.dynamo.core.coordinator.Coordinator;
+import io.dynamo.core.coordinator.IndexLookup;
 import io.dynamo.core.coordinator.PartitionPage;
 import io.dynamo.core.coordinator.ReadPlan;
 import io.dynamo.core.coordinator.WritePlan;
@@ -212,7 +213,7 @@ public final class LocalRequests {
                 plan.timeoutNanos(),
                 stuckLimitNanos(plan.timeoutNanos(), plan.isForClient()),
                 /* isWrite= */ false,
-                result -> lane.coordinator().lookUp(policy, request, plan, result));
+                result -> IndexLookup.start(lane.coordinator(), services, policy, request, plan, result));
     }
 
     /**
