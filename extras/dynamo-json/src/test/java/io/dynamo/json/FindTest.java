@@ -175,6 +175,7 @@ class FindTest {
     @Test
     void fieldThatAnotherClassStoresInAnotherForm_isFound() {
         record Listed(List<String> teams, @Sum long level) {}
+        @SuppressWarnings("ArrayRecordComponent") // never compared
         record AsArray(String[] teams, String level) {}
         record Current(@Indexed Set<String> teams, @Indexed long level) {}
         open(new Listed(List.of(), 0)).update("list", _ -> new Listed(List.of("red", "red"), 7));
@@ -335,7 +336,7 @@ class FindTest {
         record Extended(@Indexed Set<String> tags) {
             Extended {
                 tags = new HashSet<>(tags);
-                Optional.of(tags).ifPresent(alias -> alias.addAll(List.of()));
+                Optional.ofNullable(tags).ifPresent(alias -> alias.addAll(List.of()));
             }
         }
         record Narrowed(@Indexed Integer level) {
@@ -352,6 +353,7 @@ class FindTest {
         }
         record Masked(@Indexed String email) {
             @Override
+            @SuppressWarnings("UnusedMethod") // found by reflection
             public String email() {
                 return email.concat("!");
             }
