@@ -1,5 +1,8 @@
 package io.dynamo.core.node;
 
+import java.util.Set;
+import java.util.Optional;
+import java.util.ArrayList;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.index.Index;
 import io.dynamo.core.peer.LaneServices;
@@ -40,6 +43,8 @@ final class IndexBuild {
     private final BackgroundRateLimiter limiter;
     private final Index index;
     private List<Integer> partitions;
+    // For each record that the slice has found staged: deletes the entries that its failed commit would leave over.
+    private final List<Runnable> corrections = new ArrayList<>();
     private int sliceSteps;
     private long sliceBytes;
 
@@ -115,6 +120,7 @@ final class IndexBuild {
                 if (incarnation != null && incarnation.equals(replica.incarnation())) {
                     finishSlice(from, to);
                 } else {
+                    corrections.forEach(services.lane()::executeLater);
                     continueIn(RETRY_NANOS, from);
                 }
             });
@@ -126,6 +132,7 @@ final class IndexBuild {
 
     private Cursor addSlice(Cursor from) {
         TimeSlice time = services.startSlice();
+        corrections.clear();
         sliceSteps = 0;
         sliceBytes = 0;
         Cursor cursor = from;
@@ -160,8 +167,12 @@ final class IndexBuild {
 
     private void add(KeySpace space, StoredKey key, byte[] stored) {
         boolean isOwned = space == KeySpace.RECORDS;
-        VersionSet set = replica.staged(key, isOwned).orElseGet(() -> decode(space, key, stored));
-        for (long term : index.termsOf(set)) {
+        Optional<VersionSet> staged = replica.staged(key, isOwned);
+        Set<Long> terms = index.termsOf(staged.orElseGet(() -> decode(space, key, stored)));
+        if (staged.isPresent()) {
+            corrections.add(() -> entries.deleteUnlessCurrent(index, terms, key, isOwned));
+        }
+        for (long term : terms) {
             replica.batch().writes().put(KeySpace.MERKLE, index.entry(term, key, isOwned), Index.NOTHING);
         }
         sliceBytes += stored.length;

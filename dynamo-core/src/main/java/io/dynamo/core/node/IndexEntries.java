@@ -107,7 +107,8 @@ final class IndexEntries implements CommitParticipant {
         }
     }
 
-    private void deleteUnlessCurrent(Index index, Set<Long> terms, StoredKey key, boolean isOwned) {
+    /** Deletes the entries of those terms that the stored record does not have. It may change {@code terms}. */
+    void deleteUnlessCurrent(Index index, Set<Long> terms, StoredKey key, boolean isOwned) {
         Runnable again = () -> deleteUnlessCurrent(index, terms, key, isOwned);
         try {
             if (replica.staged(key, isOwned).isPresent()) {

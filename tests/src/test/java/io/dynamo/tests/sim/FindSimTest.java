@@ -86,6 +86,12 @@ class FindSimTest extends GrowingCluster {
         assertThat(comparedDuringMoves).isPositive();
     }
 
+    /** The build of an index meets a staged hint, whose commit then fails. */
+    @Test
+    void build_besideAFailedCommit_leavesNoEntryOver() {
+        run(500_061);
+    }
+
     private void run(long seed) {
         random = new SplittableRandom(seed);
         List.of(current, previous, oldest).forEach(Map::clear);
