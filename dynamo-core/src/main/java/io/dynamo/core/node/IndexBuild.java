@@ -1,8 +1,5 @@
 package io.dynamo.core.node;
 
-import java.util.Set;
-import java.util.Optional;
-import java.util.ArrayList;
 import io.dynamo.core.admission.BackgroundRateLimiter;
 import io.dynamo.core.index.Index;
 import io.dynamo.core.peer.LaneServices;
@@ -18,9 +15,12 @@ import io.dynamo.spi.Durability;
 import io.dynamo.spi.KeySpace;
 import io.dynamo.spi.StorageEngine;
 import io.dynamo.spi.StorageException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -27,7 +27,7 @@ class RetriedWriteWatchTest {
         assertThat(mayReturnAfterOverwriting(first)).isTrue();
     }
 
-        @Test
+    @Test
     void overwrittenValue_mayReturn_ifTheCoordinatorOfTheOverwriteHadOnlyItsRetry() {
         VersionSet overwritten = VersionSet.of(recordOf(first).context(), List.of(retry, successor));
         ledger.enter("a", KEY, recordOf(first));
