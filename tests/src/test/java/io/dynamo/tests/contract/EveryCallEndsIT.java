@@ -17,6 +17,7 @@ import io.dynamo.api.UnavailableException;
 import io.dynamo.json.AsyncCounters;
 import io.dynamo.json.AsyncRecords;
 import io.dynamo.json.Counters;
+import io.dynamo.json.Indexed;
 import io.dynamo.json.Records;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -68,7 +69,7 @@ class EveryCallEndsIT {
         CLOSED
     }
 
-    record Note(String text) {}
+    record Note(@Indexed String text) {}
 
     @AfterEach
     void close() throws IOException {
@@ -208,7 +209,12 @@ class EveryCallEndsIT {
             String key = name + "-" + fault.name().toLowerCase(Locale.ROOT).replace('_', '-');
             Stream<String> endlessKeys = Stream.iterate(0, i -> i + 1).map(i -> key + i);
             return switch (type.getSimpleName()) {
-                case "String", "Object" -> method.getName().equals("watchGroup") ? "{" + key + "}" : key;
+                case "String", "Object" ->
+                    switch (method.getName()) {
+                        case "watchGroup" -> "{" + key + "}";
+                        case "find" -> "text";
+                        default -> key;
+                    };
                 case "int", "long" -> 1;
                 case "Record" -> new Note("");
                 case "Dynamo" -> dynamo;

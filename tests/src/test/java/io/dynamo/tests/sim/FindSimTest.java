@@ -45,9 +45,9 @@ class FindSimTest extends GrowingCluster {
     private static final List<String> EMAILS = List.of("ada@x", "bob@x", "nobody");
     private static final List<String> TEAMS = List.of("red", "blue");
 
-    private final Map<DynamoNode, AsyncRecords<User>> current = new IdentityHashMap<>();
-    private final Map<DynamoNode, AsyncRecords<Unindexed>> previous = new IdentityHashMap<>();
-    private final Map<DynamoNode, AsyncRecords<Oldest>> oldest = new IdentityHashMap<>();
+    private final IdentityHashMap<DynamoNode, AsyncRecords<User>> current = new IdentityHashMap<>();
+    private final IdentityHashMap<DynamoNode, AsyncRecords<Unindexed>> previous = new IdentityHashMap<>();
+    private final IdentityHashMap<DynamoNode, AsyncRecords<Oldest>> oldest = new IdentityHashMap<>();
     // A write of these keys has failed, so two reads may differ until the replicas have converged.
     private final Set<String> unsure = new TreeSet<>();
     private SplittableRandom random;
@@ -276,6 +276,20 @@ class FindSimTest extends GrowingCluster {
         assertThat(found)
                 .as("find by %s at %s, between two scans that have succeeded", field, cluster.now())
                 .isPresent();
+        // During an outage, two quorums may differ. A look-up must then agree with a get, if not with the scans.
+        for (Map.Entry<String, User> scanned : before.get()) {
+            Optional<User> shown = found.get().stream()
+                    .filter(entry -> entry.getKey().equals(scanned.getKey()))
+                    .map(Map.Entry::getValue)
+                    .findFirst();
+            if (!shown.equals(Optional.of(scanned.getValue()).filter(filter))
+                    && !ignored.contains(scanned.getKey())
+                    && attempt(users.get(scanned.getKey(), Option.pr(2)))
+                            .filter(read -> read.filter(filter).equals(shown))
+                            .isPresent()) {
+                ignored.add(scanned.getKey());
+            }
+        }
         assertThat(found.get().stream()
                         .filter(entry -> !ignored.contains(entry.getKey()))
                         .toList())

@@ -19,6 +19,7 @@ import io.dynamo.backup.Backup;
 import io.dynamo.backup.Restore;
 import io.dynamo.client.DynamoClient;
 import io.dynamo.json.Counters;
+import io.dynamo.json.Indexed;
 import io.dynamo.json.Records;
 import io.dynamo.metrics.DynamoObservations;
 import io.dynamo.testsupport.FreePorts;
@@ -61,7 +62,7 @@ class ObservedCallsTest {
     private static final DynamoConfig MEMORY =
             DynamoConfig.empty().with("storage.engine", "memory").with("request.timeout", "10s");
 
-    record Note(String text) {}
+    record Note(@Indexed String text) {}
 
     record Numbered(int text) {}
 
@@ -155,6 +156,9 @@ class ObservedCallsTest {
                     .toArray();
             if (method.getName().equals("updateAll")) {
                 arguments[0] = Stream.of(KEY, "other");
+            } else if (method.getName().equals("find")) {
+                arguments[0] = "text";
+                arguments[1] = "secret";
             }
             Observation caller = Observation.start("caller", registry);
             Object result;
