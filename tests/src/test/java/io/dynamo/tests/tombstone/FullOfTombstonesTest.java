@@ -36,7 +36,8 @@ class FullOfTombstonesTest {
             .with("request.timeout", "200ms")
             .with("cluster.seeds.0", "virtual:1")
             .with("cluster.seeds.1", "virtual:2");
-    private static final String MEMORY = "64KiB";
+    // In bytes. The new nodes must only just fit, so all sizes have to grow with a node's metadata.
+    private static final String MEMORY = "65626";
     private static final int DEAD = 3;
     private static final MembershipChange REMOVAL = MembershipChange.remove("n" + DEAD);
     private static final int KEPT_KEYS = 10;
@@ -60,7 +61,7 @@ class FullOfTombstonesTest {
 
     /** Among five, the new node also holds partitions that only its join would have given it, until the change ends. */
     @ParameterizedTest
-    @CsvSource({"3, 64KiB", "5, 78KiB"})
+    @CsvSource({"3, 65626", "5, 79962"})
     void remove_afterAJoin_doesNotCountCopiedDataTwice(int members, String memory) {
         var unused = fillWhileAMemberIsDown(members);
         start(members + 1, memory);
